@@ -5,7 +5,6 @@ stack_definition:
   strict_env: true
   lint:
     ignore:
-      health-missing: the images have no shell, and agents find each other by DNS, which lists only healthy tasks
       socket-worker: an agent manages the containers of its own node
   # A stack that runs an earlier default keeps it until rolling_update.yml runs without a tag.
   former_images:

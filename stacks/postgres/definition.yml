@@ -18,6 +18,3 @@ stack_definition:
     settings: "{{ {'parameters': postgres_parameters | default({}, true), 'login': postgres_repository_login | default({}, true)
       or (postgres_default_repository.login
       if postgres_default_repository.env.REPOSITORY | default(none) in [stack_env.REPOSITORY, stack_env.RESTORE_FROM] else {})} | to_json }}"
-  lint:
-    ignore:
-      health-missing: Swarm resolves only healthy tasks, and etcd needs the names of its peers to become healthy

@@ -18,7 +18,7 @@ HEALTH_CHECKS = (
     '"--spider", "http://localhost:8080/"',
     '"-O", "/dev/null", "http://localhost:8080/monster/health"',
 )
-TRAPS = {"update-monitor", "restart-on-failure", "rollback-many", "restart-attempts"}
+TRAPS = {"restart-on-failure", "restart-attempts"}
 
 
 def frontend():

@@ -88,14 +88,13 @@ def test_logs_exec_and_the_probe_reach_all_tasks(tiny, start):
 
 def test_the_lint_finds_all_problems_at_once(tiny, tmp_path):
     web = tiny.web(deploy={"restart_policy": {"condition": "on-failure"}})
-    web["deploy"]["update_config"]["failure_action"] = "pause"
     nowhere = program("pass", deploy={"placement": {"constraints": ["node.hostname == nobody"]}})
     images = {"python": "{{ lab_mirror }}/debian-python:gone"}
     tiny.write({"web": web, "nowhere": nowhere}, images=images)
     run = tiny.run("playbooks/lint.yml", f"report={tmp_path / 'lint.json'}")
     assert run.code != 0, run.output
     rules = {one["rule"] for one in json.loads((tmp_path / "lint.json").read_text())["findings"]}
-    assert {"restart-on-failure", "update-pause", "place-none", "image-missing"} <= rules
+    assert {"restart-on-failure", "place-none", "image-missing"} <= rules
 
 
 def test_the_history_leads_back_and_outlives_the_services(tiny, tmp_path):

@@ -41,6 +41,7 @@ from ..release import (
     restarts,
     spec_diff,
     start_checks,
+    update_defaults,
     volumes,
 )
 from ..release.comparison import Comparison
@@ -243,6 +244,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     given = deferral.document
     if not options.restores:
         given = start_checks.added(view.engine, given, recorded, view.running)
+        given = update_defaults.with_rollback(given, names, recorded, view.running)
     document, before = jobs.split(given, names)
     if document != written:
         head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))

@@ -50,7 +50,7 @@ def _is_decided(rule: str, notes: Notes) -> bool:
         return bool(notes.renewed)
     if rule == "image-volume":
         return notes.keeps_volumes
-    return rule == "update-monitor" or (rule == "update-pause" and notes.is_job)
+    return False
 
 
 def check_own_names(document: Compose, running: Collection[str]) -> Iterator[Finding]:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
-from ..model.findings import Finding, warning
+from ..model.findings import Finding, Level
 from ..model.route_targets import RELAYED
 from ..model.run import names_in
 from ..model.text import did_you_mean
@@ -87,7 +87,7 @@ def check_labels(
         if MONITORING in {*joined, *bundled}:
             problems += _metrics(service, MONITORING in joined)
         for problem, remedy in dict.fromkeys(problems):
-            yield warning(f"service {service.name}", problem, remedy, RULE)
+            yield Finding(Level.NOTICE, f"service {service.name}", problem, remedy, RULE)
 
 
 def middlewares_of(labels: Iterable[Mapping[str, str]]) -> Iterator[str]:

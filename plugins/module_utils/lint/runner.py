@@ -8,7 +8,7 @@ functions, and each skips what is not known about the swarm.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -16,8 +16,9 @@ from ..model.check_names import skipped
 from ..model.deprecation import old_name
 from ..model.findings import Finding, Level
 from ..model.hosts import InventoryHost, inventory_host
-from ..model.lint_rules import excused, is_guess, raised
+from ..model.lint_rules import RULES, excused, is_guess, raised
 from ..model.placement import read_constraints
+from ..model.text import did_you_mean
 from ..release import volumes
 from ..stackfile import loopback
 from ..stackfile.compose import Compose, parse
@@ -47,7 +48,6 @@ from .tasks import (
     check_limits,
     check_preferences,
     check_restart,
-    check_rollback,
     check_stop,
     check_update,
 )
@@ -178,7 +178,6 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
             findings += check_health(service, swarm)
             findings += check_restart(service)
             findings += check_update(service, swarm)
-            findings += check_rollback(service)
             findings += check_stop(service, swarm)
             findings += check_databases(service, compose, swarm)
             findings += check_image_volumes(service, swarm)
@@ -203,7 +202,7 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
         rule, remedy = (
             ("port-address", PORT_ADDRESS_REMEDY) if text.startswith(NO_ADDRESS) else ("client", "")
         )
-        findings.append(Finding(Level.WARNING, "stack file", text, remedy, rule))
+        findings.append(Finding(RULES[rule].level, "stack file", text, remedy, rule))
     return _sorted(relevant(findings, compose))
 
 
@@ -241,9 +240,20 @@ def judge(
     adjusted += [
         Finding(Level.NOTICE, f"lint.ignore.{rule}", text, remedy, "ignore-unused")
         for rule in ignore
-        if rule not in broken
+        if rule in RULES and rule not in broken
     ]
+    adjusted += _unknown_rules(wishes)
     return _sorted(skipped(excused(adjusted, ignore, force, returns), skip))
+
+
+def _unknown_rules(wishes: Mapping[str, Any]) -> Iterator[Finding]:
+    """Report the names under `lint` that no rule has. Such an entry weakens no rule."""
+    for key, rule in (("ignore", "ignore-unused"), ("errors", "definition-unknown")):
+        for name in map(str, wishes.get(key) or ()):
+            if name not in RULES:
+                remedy = did_you_mean(name, RULES) or "Take the entry out."
+                where = f"lint.{key}.{name}"
+                yield Finding(RULES[rule].level, where, "no rule has this name", remedy, rule)
 
 
 def outcome(findings: Sequence[Finding]) -> dict[str, Any]:
@@ -276,9 +286,6 @@ def _merge_similar(findings: Iterable[Finding]) -> list[Finding]:
         groups.setdefault((finding.level, *same), []).append(finding)
     gathered: list[Finding] = []
     for group in groups.values():
-        if group[0].rule == "update-monitor":
-            # The line has one remedy, which must be long enough for all of its services.
-            group.sort(key=lambda finding: -float(finding.detail.removesuffix(" s") or 0))
         first, *others = group
         names = ", ".join(
             dict.fromkeys(

@@ -114,9 +114,11 @@ def check_ignored_options(service: Service) -> Iterator[Finding]:
 def check_health(service: Service, swarm: Swarm) -> Iterator[Finding]:
     check = service.healthcheck
     if check is None or check.disabled:
-        if service.may_end or (check is None and swarm.facts.get(service.image, Image()).checked):
+        is_checked = check is None and swarm.facts.get(service.image, Image()).checked
+        # Only a start-first update would lose no request with a check.
+        if service.may_end or is_checked or service.update.order != "start-first":
             return
-        text = "has no health check here, so a task counts as healthy as soon as it has started"
+        text = "has no health check here, so a new task gets requests as soon as it has started"
         remedy = "Add one, unless its image has one of its own."
         yield service_finding("health-missing", service, text, remedy)
         return
@@ -136,16 +138,6 @@ def check_health(service: Service, swarm: Swarm) -> Iterator[Finding]:
         yield service_finding(
             "health-redis", service, text, "Log in (REDISCLI_AUTH), and check for PONG."
         )
-    # Swarm counts an unhealthy task as failed only once its container has exited.
-    detection = check.interval * check.retries + check.timeout + service.stop_grace_period
-    if service.update.failure_action != "continue" and service.update.monitor <= detection:
-        text = (
-            f"its update is monitored for {service.update.monitor:g} s, but a task that turns "
-            f"unhealthy counts after up to {detection:g} s (interval x retries + timeout + "
-            "stop_grace_period)"
-        )
-        remedy = f"Set update_config.monitor to more than {detection:g}s."
-        yield service_finding("update-monitor", service, text, remedy, f"{detection:g} s")
 
 
 def check_restart(service: Service) -> Iterator[Finding]:
@@ -215,27 +207,6 @@ def check_update(service: Service, swarm: Swarm) -> Iterator[Finding]:
             text = "start-first needs one more slot than max_replicas_per_node may leave"
             remedy = "Raise it, use stop-first, or add a node."
             yield service_finding("update-places", service, text, remedy)
-    if service.mode == "replicated" and service.update.failure_action == "pause":
-        text = "if the run is interrupted, a failed update stays half-way (failure_action: pause)"
-        # Swarm counts a task that exits as a failed update, even if it is meant to exit.
-        ends = service.restart.condition == "none" or service.may_end
-        action = "continue" if ends else "rollback"
-        yield service_finding(
-            "update-pause", service, text, f"Set deploy.update_config.failure_action to {action}."
-        )
-
-
-def check_rollback(service: Service) -> Iterator[Finding]:
-    rollback = service.rollback
-    if service.mode != "replicated" or rollback.order != "stop-first" or service.replicas < 2:
-        return
-    at_once = min(rollback.parallelism or service.replicas, service.replicas)
-    if (service.replicas - at_once) * 2 < service.replicas:
-        text = f"a rollback stops {at_once} of {service.replicas} tasks at once"
-        remedy = "Set deploy.rollback_config to parallelism: 1, or to order: start-first."
-        yield service_finding(
-            "rollback-many", service, text, remedy, f"{at_once} of {service.replicas}"
-        )
 
 
 def check_preferences(service: Service, swarm: Swarm) -> Iterator[Finding]:

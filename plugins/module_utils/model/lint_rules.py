@@ -90,7 +90,7 @@ def excused(
     return result
 
 
-# A rule's name never changes, because users' definition.yml files refer to it.
+# Users' definition.yml files refer to these names.
 RULES: dict[str, Rule] = {
     # Images
     "image-name": _error("a service without an image, or with an invalid image name"),
@@ -161,7 +161,7 @@ RULES: dict[str, Rule] = {
     "route-scheme": _guess(
         "with `dialect: compose`, a proxy behind the edge that replaces `X-Forwarded-Proto`"
     ),
-    "label-unused": _guess("a label for the stack `edge` or `monitoring` that it never acts on"),
+    "label-unused": _notice("a label for the stack `edge` or `monitoring` that it never acts on"),
     # Data
     "database-start-first": _barrier("`start-first` for a database: two servers on one volume"),
     "database-shared": _barrier("several tasks of a database that write to one volume"),
@@ -223,10 +223,10 @@ RULES: dict[str, Rule] = {
     "place-limit": _warning("a memory limit above the memory of every node that may run it"),
     "place-cpus": _warning("a CPU limit above the CPUs of some nodes that may run it"),
     "place-missing": _error("a log driver, volume driver or generic resource that no node has"),
-    "spread-label": _warning("a spread over a label that no node has"),
+    "spread-label": _notice("a spread over a label that no node has"),
     "spread-twice": _warning("two spread preferences with an engine that can hang on them"),
     # Health and restarts
-    "health-missing": _warning("no health check"),
+    "health-missing": _notice("`start-first` without a health check"),
     "health-command": _error("a health check without `CMD` or `CMD-SHELL`, or without a command"),
     "health-own-name": Rule(
         Level.ERROR,
@@ -244,11 +244,8 @@ RULES: dict[str, Rule] = {
     "stop-early": _error("a `stop_grace_period` that ends before the drain does"),
     "open-files": _notice("no limit for open files, with a containerd that allows only 1024"),
     # Updates
-    "depends-on-missing": _guess("a name under `depends_on` that is no service of the release"),
-    "update-pause": _warning("`failure_action: pause`, which is Swarm's default"),
-    "update-monitor": _warning("a `monitor` that ends before a bad task is noticed"),
+    "depends-on-missing": _notice("a name under `depends_on` that is no service of the release"),
     "update-places": _warning("`start-first` beside `max_replicas_per_node` without a spare slot"),
-    "rollback-many": _warning("a rollback that stops more than half of the tasks at once"),
     # Compose
     "compose-unsupported": _error(
         "with `dialect: compose`, a key that Swarm lacks and the service is likely to need"
@@ -298,6 +295,6 @@ RULES: dict[str, Rule] = {
         "a stack file or override file that is not read, or a file that is not where Docker looks"
     ),
     "definition-unknown": _warning("a name in definition.yml that nothing in the stack has"),
-    "client": _warning("a warning from the Docker CLI"),
+    "client": _notice("a warning from the Docker CLI"),
     "ignore-unused": _notice("an entry of `lint.ignore` that no finding needs"),
 }

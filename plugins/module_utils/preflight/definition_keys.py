@@ -126,8 +126,6 @@ def _check(where: str, key: Key, value: Any, evaluated: bool = False) -> list[Fi
             for name, schema in key.keys.items()
             if schema.required and name not in value
         ]
-    if key.names:
-        findings += [_no_rule(where, str(name), key) for name in value if name not in key.names]
     for place, inner in value.items() if isinstance(value, Mapping) else ():
         if schema := key.keys.get(place, key.each):
             findings += _check(f"{where}.{place}", schema, inner, evaluated)
@@ -152,11 +150,6 @@ def _unknown(where: str, name: str, key: Key) -> Finding:
     else:
         remedy = f"Use {', '.join(key.keys)}."
     return error(f"{where}.{name}", "nothing here reads this key", remedy)
-
-
-def _no_rule(where: str, name: str, key: Key) -> Finding:
-    remedy = did_you_mean(name, key.names) or "Each finding ends with the name of its rule."
-    return error(f"{where}.{name}", "no rule has this name", remedy)
 
 
 def _kind_of(value: Any) -> str:

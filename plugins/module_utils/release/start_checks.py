@@ -34,7 +34,11 @@ def added(
     engine: Engine, document: Api, recorded: Api, running: Mapping[str, Api]
 ) -> dict[str, Any]:
     """Return the file with the interval for services that get new tasks. Raises EngineError."""
-    names = [name for name in _eligible(document) if not _stays(name, document, recorded, running)]
+    names = [
+        name
+        for name in _eligible(document)
+        if not keeps_its_tasks(name, document, recorded, running)
+    ]
     return _with_interval(document, names if names and _is_supported(engine) else ())
 
 
@@ -47,7 +51,7 @@ def _eligible(document: Api) -> list[str]:
     return found
 
 
-def _stays(name: str, document: Api, recorded: Api, running: Mapping[str, Api]) -> bool:
+def keeps_its_tasks(name: str, document: Api, recorded: Api, running: Mapping[str, Api]) -> bool:
     """Return whether a service may keep its tasks."""
     if name not in running:
         return False

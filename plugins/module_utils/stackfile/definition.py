@@ -5,11 +5,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..model.lint_rules import RULES
 from .dialect import COMPOSE, SWARM
 from .route_values import (
     WAITS,
@@ -42,7 +41,7 @@ class Key:
     """The schema of one key's value.
 
     `kind` is text, value (any scalar), number, truth, list or dictionary. `each` describes a list's
-    entries, or a dictionary's values under free names, which `names` can restrict. `keys` describes
+    entries, or a dictionary's values under free names. `keys` describes
     fixed names. Without `each` and `keys`, any content is valid. `fits` tests a value, and `like`
     describes that test. `filled` rejects an empty list. `help` is a phrase without a full stop.
     `recheck` validates the entries again after templating.
@@ -53,7 +52,6 @@ class Key:
     required: bool = False
     each: Key | None = None
     keys: Mapping[str, Key] = field(default_factory=dict)
-    names: Collection[str] = ()
     like: str = ""
     fits: Callable[[Any], bool] = bool
     filled: bool = False
@@ -436,14 +434,13 @@ SCHEMA = Key(
                     "list",
                     "rules whose warnings reject a release; `init` lists those that protect data "
                     "or access",
-                    each=Key("text", like="a lint rule's name", fits=lambda name: name in RULES),
+                    each=TEXT,
                 ),
                 "ignore": Key(
                     "dictionary",
                     "rules that this stack may break, each with the reason; [the lint](lint.md) "
                     "lists them",
                     each=TEXT,
-                    names=RULES,
                 ),
             },
         ),

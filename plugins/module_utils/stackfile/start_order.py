@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any
 
-from ..model.findings import Finding, error, notice, warning
+from ..model.findings import Finding, Level, error, notice
 from ..model.text import did_you_mean
 
 KEY = "x-monsterstack-depends-on"
@@ -163,7 +163,8 @@ def _missing(
     if dependency.waits and not is_resting:
         yield error(f"{file}: services.{dependency.service}.depends_on", f"it {text}", remedy)
     else:
-        yield warning(f"service {dependency.service}", text, remedy, "depends-on-missing")
+        where = f"service {dependency.service}"
+        yield Finding(Level.NOTICE, where, text, remedy, "depends-on-missing")
 
 
 def _contradictions(order: Order, file: str) -> Iterator[Finding]:

@@ -476,7 +476,6 @@ def test_a_stack_is_linted_before_there_is_a_swarm(tmp_path: Path) -> None:
         "stack": "shop",
         "inventory": True,
         "compose": {"services": {"db": database, "page": page}, "volumes": {"data": None}},
-        "ignore": {"health-missing": "a draft", "update-pause": "a draft"},
     }
     hosts = {name: {"ansible_connection": "ssh", "ansible_host": "192.0.2.1"} for name in "mw"}
 
@@ -491,7 +490,7 @@ def test_a_stack_is_linted_before_there_is_a_swarm(tmp_path: Path) -> None:
     assert "service db: can move to another node, where its volume data is empty" in said
     assert "Notice: service page: a task that ends, for whatever reason, is never replaced" in said
     misspelt = lint(ignore={"health-mising": "a draft"}, strict=True)
-    assert misspelt.code == 2, misspelt.output
+    assert misspelt.code == 0, misspelt.output
     assert "no rule has this name. Did you mean health-missing?" in misspelt.output
 
 

@@ -72,7 +72,6 @@ FILES = {
     "health-own-name": web(healthcheck=check(["CMD", "curl", "-f", "http://web/"])),
     "health-no-start": web(healthcheck=check()),
     "helper-exits": web({"restart": "always"}),
-    "monitor-advice": web({"healthcheck": check(interval="60s")}, healthcheck=check()),
     "edge-port": web(ports=["80:80"]),
     "own-traefik": web(image="traefik:3", command=["--providers.docker"]),
     "variables": {
@@ -291,12 +290,6 @@ def test_a_service_gets_the_update_that_is_safe_for_it(tmp_path, body, definitio
     found = service(tmp_path, web(**body), **definition)
     assert (found.update.order, found.update.failure_action) == update
     assert (found.rollback.order, found.may_end) == (update[0], update[1] == "continue")
-
-
-def test_the_advised_monitor_period_suits_every_listed_service(tmp_path):
-    said = lint.outcome(judge.findings(read(tmp_path, FILES["monitor-advice"], dialect=None)))
-    (line,) = [line for line in said["warnings"] if "[update-monitor]" in line]
-    assert "220s" in line
 
 
 @pytest.mark.parametrize(("edge_only", "errors"), [(False, ["port-taken"]), (True, [])])

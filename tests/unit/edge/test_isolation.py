@@ -108,7 +108,7 @@ def test_docker_reads_the_file_as_it_is_recorded_and_the_relay_is_linted():
     found = lint.lint(compose.parse(made), "shop", lint.Swarm(free=[]))
     found += swarmkit.check("shop", made, [], {}, False, None)
     rules = {one.rule for one in found if RELAY in one.where and "place" not in one.rule}
-    assert rules == {"update-monitor"}, "only its monitor is short, on purpose"
+    assert not rules
 
 
 LISTENERS = {

@@ -29,7 +29,6 @@ SECTIONS = {
     "WebSockets, gRPC and TCP": ["db", "migrate"],
 }
 # The page says that the lint asks for these.
-ASKED_FOR = {"health-missing", "update-monitor", "update-pause"}
 NODES = [Node("m1", "manager", 2, 2**32), *(Node(n, "worker", 2, 2**32) for n in ("w1", "w2"))]
 
 
@@ -52,7 +51,7 @@ def test_each_example_passes_the_lint_and_starts_in_the_documented_order(title, 
     swarm = lint.Swarm(free=NODES, stacks=frozenset({"shop", "edge"}))
     found = lint.planned_findings("shop", document, swarm, {}, ())
     found += swarmkit.check("shop", document, NODES)
-    assert [str(one) for one in found if one.rule not in ASKED_FOR] == []
+    assert [str(one) for one in found] == []
 
     lasting, made = jobs.split(document, [])
     work = sequence.Work(new=frozenset(lasting["services"]))

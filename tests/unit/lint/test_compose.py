@@ -94,7 +94,7 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
     "no health check": (
         changed(healthcheck=None),
         SWARM,
-        ["warning service web: has no health check here"],
+        ["notice service web: has no health check here"],
     ),
     "no health check but the image's own": (
         changed(healthcheck=None),
@@ -104,7 +104,7 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
     "the image's health check is switched off": (
         changed(healthcheck={"disable": True}),
         swarm(facts={"shop/web:1": Image(checked=True)}),
-        ["warning service web: has no health check here"],
+        ["notice service web: has no health check here"],
     ),
     "curl, which nobody looked for in the image": (
         changed(healthcheck={**HEALTH, "test": ["CMD-SHELL", "curl -f http://localhost || false"]}),
@@ -131,11 +131,6 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
         ),
         SWARM,
         [],
-    ),
-    "monitor too short": (
-        changed(deploy__update_config__monitor="10s"),
-        SWARM,
-        ["warning service web: its update is monitored for 10 s, but a task that turns unhealthy"],
     ),
     "on-failure": (
         changed(deploy__restart_policy={"condition": "on-failure"}),
@@ -189,27 +184,17 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
     "spread by a label that no node has": (
         changed(deploy__placement__preferences=[{"spread": "node.labels.rack"}]),
         SWARM,
-        ["warning service web: is spread by the label rack, which no node has."],
+        ["notice service web: is spread by the label rack, which no node has."],
     ),
     "spread by a label that is there": (
         changed(deploy__placement__preferences=[{"spread": "node.labels.db"}]),
         SWARM,
         [],
     ),
-    "pause": (
-        changed(deploy__update_config__failure_action="pause"),
+    "no health check, and the old task stops first": (
+        changed(healthcheck=None, deploy__update_config__order="stop-first"),
         SWARM,
-        ["warning service web: if the run is interrupted, a failed update stays half-way"],
-    ),
-    "a rollback that stops two of three": (
-        changed(deploy__rollback_config={"parallelism": 2, "order": "stop-first"}),
-        SWARM,
-        ["warning service web: a rollback stops 2 of 3 tasks at once."],
-    ),
-    "a rollback that stops all": (
-        changed(deploy__rollback_config={"parallelism": 0}),
-        SWARM,
-        ["warning service web: a rollback stops 3 of 3 tasks at once."],
+        [],
     ),
     "killed while draining": (
         changed(stop_grace_period="4s"),

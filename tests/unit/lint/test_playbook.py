@@ -179,7 +179,7 @@ FOUND = """
 from ansible.module_utils.basic import AnsibleModule
 
 module = AnsibleModule({"stack": {}, "compose": {}, "report": {}, "fail": {}})
-one = {"rule": "update-pause", "severity": "warning", "service": "web"}
+one = {"rule": "restart-on-failure", "severity": "warning", "service": "web"}
 module.exit_json(errors=[], notices=[], summary="no errors, 1 warning", findings=[one])
 """
 

@@ -38,7 +38,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rule
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
-from tests.unit.playing import PROJECT
 
 GIB = 2**30
 NODES = [
@@ -47,8 +46,6 @@ NODES = [
     Node("w2", "worker", 2, GIB, memory_total=2 * GIB, engine="28.5.2"),
 ]
 KNOWN = Swarm(free=NODES, secrets=frozenset({"key"}), configs=frozenset(), networks={})
-# What everybody gets who writes no more than an image. Each case below is about something else.
-DEFAULTS = {"health-missing", "update-pause"}
 
 
 def known(**more: Any) -> Swarm:
@@ -104,7 +101,7 @@ GUARDED = {
 IN_EDGE = {"image": "nginx:1.27", "networks": ["edge"]}
 ROUTED = {"traefik.enable": "true", "traefik.http.routers.web.rule": "Host(`a.example`)"}
 
-# Each row: a file, what is known of the swarm, and the rules that it breaks beside DEFAULTS.
+# Each row: a file, what is known of the swarm, and the rules that it breaks.
 CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
     "only an image": (web(), KNOWN, []),
     "an image without a tag is pinned": (web("nginx"), KNOWN, []),
@@ -460,10 +457,10 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
         KNOWN,
         ["health-redis"],
     ),
-    "a short monitor": (
-        web(healthcheck={"test": ["CMD", "check"]}),
+    "start-first without a health check": (
+        web(deploy={"update_config": {"order": "start-first"}}),
         KNOWN,
-        ["update-monitor"],
+        ["health-missing"],
     ),
     "on-failure": (
         web(deploy={"restart_policy": {"condition": "on-failure", "max_attempts": 3}}),
@@ -494,11 +491,6 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
         ),
         KNOWN,
         ["place-update", "update-places"],
-    ),
-    "a rollback that stops all": (
-        web(deploy={"replicas": 3, "rollback_config": {"parallelism": 0}}),
-        KNOWN,
-        ["rollback-many"],
     ),
     # What Docker's client says or keeps to itself
     "ignored": (
@@ -543,7 +535,9 @@ def test_each_stack_file_breaks_exactly_the_expected_rules(
     document: dict[str, Any], swarm: Swarm, rules: list[str]
 ) -> None:
     found = broken(document, swarm)
-    assert sorted({finding.rule for finding in found} - DEFAULTS) == rules, found
+    # Several cases need start-first, and are about something else than its health check.
+    incidental = {"health-missing"} - set(rules)
+    assert sorted({finding.rule for finding in found} - incidental) == rules, found
     assert all(isinstance(finding.level, Level) for finding in found)
     assert all(finding.level == RULES[finding.rule].level for finding in found)
 
@@ -555,14 +549,6 @@ def test_each_stack_file_breaks_exactly_the_expected_rules(
 )
 def test_jobs_and_services_without_replicas_need_no_health_check(deploy: dict[str, Any]) -> None:
     assert broken(web(deploy={**deploy, "restart_policy": {"condition": "none"}}), KNOWN) == []
-
-
-def test_a_one_shot_service_is_advised_failure_action_continue() -> None:
-    """Swarm takes it for a failure of the update."""
-    for condition, action in (("none", "continue"), ("any", "rollback")):
-        found = broken(web(deploy={"restart_policy": {"condition": condition}}), KNOWN)
-        (remedy,) = [one.remedy for one in found if one.rule == "update-pause"]
-        assert remedy.endswith(f"failure_action to {action}.")
 
 
 @pytest.mark.parametrize(("updating", "level"), [({"web"}, "error"), (set(), "warning")])
@@ -608,32 +594,28 @@ def test_every_rule_has_a_case() -> None:
     elsewhere |= {"spec-rejected", "task-rejected", "place-cpus", "place-missing"}
     elsewhere |= {"network-rejected", "network-full", "network-tight"}
     tried = {rule for _document, _swarm, rules in CASES.values() for rule in rules}
-    assert tried | DEFAULTS | elsewhere == set(RULES)
+    assert tried | elsewhere == set(RULES)
 
 
-MANY = {
-    "services": {f"web{number}": {"image": "nginx", "volumes": [f"v{number}:/data"]}
-                 for number in range(3)},
-    "volumes": {f"v{number}": None for number in range(3)},
-}  # fmt: skip
+ON_FAILURE = {"restart_policy": {"condition": "on-failure"}}
+LIMITED = {"restart_policy": {"condition": "on-failure", "max_attempts": 3}}
 
 
 def test_services_with_the_same_finding_share_a_line() -> None:
-    result = outcome(broken(MANY, KNOWN))
+    many = {f"web{number}": {"image": "nginx", "deploy": ON_FAILURE} for number in range(3)}
+    result = outcome(broken({"services": many}, KNOWN))
     assert result["errors"] == result["notices"] == []
-    assert result["warnings"] == [
-        "service web0: has no health check here, so a task counts as healthy as soon as it has "
-        "started; the same for web1, web2. Add one, unless its image has one of its own. "
-        "[health-missing]",
-        "service web0: if the run is interrupted, a failed update stays half-way (failure_action: "
-        "pause); the same for web1, web2. Set deploy.update_config.failure_action to rollback. "
-        "[update-pause]",
-        "service web0: can move to another node, where its volume v0 is empty; the same for web1 "
-        "(v1), web2 (v2). Constrain it to one node, or mark the volume as `shared` or as a "
-        "`cache` in definition.yml. [volume-moves]",
-    ]
-    assert result["summary"] == "no errors, 3 warnings"
-    assert len(result["findings"]) == 9
+    (line,) = result["warnings"]
+    assert line.startswith(
+        "service web0: a task that ends with exit code 0 is never replaced under 'on-failure'; "
+        "the same for web1, web2. A server needs"
+    )
+    assert result["summary"] == "no errors, 1 warning"
+    assert len(result["findings"]) == 3
+
+
+def test_a_service_with_only_an_image_has_no_finding() -> None:
+    assert broken(web(), KNOWN) == []
 
 
 def test_each_missing_object_has_its_own_command() -> None:
@@ -662,9 +644,9 @@ def test_findings_are_returned_as_structured_data() -> None:
 
 
 def test_ignored_rules_are_dropped_and_unused_ignores_are_reported() -> None:
-    found = broken(web(), KNOWN)
-    left = judge(found, {"ignore": {"health-missing": "old", "port-taken": "once"}})
-    assert [finding.rule for finding in left] == ["update-pause", "ignore-unused"]
+    found = broken(web(deploy=LIMITED), KNOWN)
+    left = judge(found, {"ignore": {"restart-attempts": "old", "port-taken": "once"}})
+    assert [finding.rule for finding in left] == ["restart-on-failure", "ignore-unused"]
     assert str(left[1]).startswith("lint.ignore.port-taken: nothing in the stack breaks this rule.")
 
 
@@ -714,20 +696,34 @@ def test_a_rollback_passes_only_the_rules_about_what_a_release_would_newly_do(ru
 
 
 def test_strict_turns_warnings_into_errors_and_leaves_notices() -> None:
-    found = broken(web(deploy={"restart_policy": {"condition": "none"}}), KNOWN)
+    found = broken(web(deploy={**ON_FAILURE, "update_config": {"order": "start-first"}}), KNOWN)
     levels = {finding.rule: finding.level for finding in judge(found, {"strict": True})}
-    assert levels == {"health-missing": "error", "update-pause": "error", "restart-none": "notice"}
+    assert levels == {"restart-on-failure": "error", "health-missing": "notice"}
 
 
 def test_errors_raises_only_the_warnings_of_the_listed_rules() -> None:
-    found = broken(web(deploy={"restart_policy": {"condition": "none"}}), KNOWN)
-    judged = judge(found, {"errors": ["health-missing", "restart-none"]})
+    found = broken(web(deploy={**LIMITED, "update_config": {"order": "start-first"}}), KNOWN)
+    judged = judge(found, {"errors": ["health-missing", "restart-attempts"]})
     levels = {finding.rule: finding.level for finding in judged}
     assert levels == {
-        "health-missing": "error",
-        "update-pause": "warning",
-        "restart-none": "notice",
+        "restart-attempts": "error",
+        "restart-on-failure": "warning",
+        "health-missing": "notice",
     }
+
+
+@pytest.mark.parametrize(
+    ("wishes", "level", "remedy"),
+    [
+        ({"ignore": {"health-mising": "x"}}, "notice", "Did you mean health-missing?"),
+        ({"ignore": {"zzz": "x"}, "strict": True}, "notice", "Take the entry out."),
+        ({"errors": ["zzz"]}, "warning", "Take the entry out."),
+    ],
+    ids=["misspelt", "unknown under strict", "under errors"],
+)
+def test_a_name_that_no_rule_has_is_reported_and_rejects_nothing(wishes, level, remedy):
+    (finding,) = judge([], wishes)
+    assert (finding.level, finding.remedy) == (level, remedy)
 
 
 def test_placement_is_linted_from_the_inventory_alone() -> None:
@@ -743,7 +739,7 @@ def test_placement_is_linted_from_the_inventory_alone() -> None:
     def rules(*constraints: str, **deploy: Any) -> set[str]:
         placement = {"constraints": list(constraints)}
         found = broken(database(placement=placement, **deploy), shape)
-        return {finding.rule for finding in found} - DEFAULTS
+        return {finding.rule for finding in found}
 
     assert rules("node.labels.shop.data == true") == set()
     assert rules("node.hostname == w1") == set()

@@ -145,11 +145,11 @@ def test_force_and_ignore_do_not_excuse_invalid_input():
 
 
 def test_a_skipped_rule_is_a_warning_under_strict_too():
-    found = [warning("a", "b", "c", "health-missing"), warning("a", "b", "c", "update-pause")]
-    left = lint.judge(found, {"strict": True}, skip=["health-missing"])
+    found = [warning("a", "b", "c", "health-redis"), warning("a", "b", "c", "place-limit")]
+    left = lint.judge(found, {"strict": True}, skip=["health-redis"])
     assert {one.rule: one.level for one in left} == {
-        "update-pause": "error",
-        "health-missing": "warning",
+        "place-limit": "error",
+        "health-redis": "warning",
     }
 
 

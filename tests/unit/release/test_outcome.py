@@ -202,7 +202,7 @@ def test_the_plan_selects_the_steps_of_a_release_and_hides_secrets(asked, compar
     for phase in ("inspect", "prepare", "deploy", "verify", "finish"):
         plan |= plan.pop(phase)
     assert {key: plan[key] for key in wanted} == wanted
-    assert not plan["rejections"]
+    assert plan["rejections"] == wanted.get("rejections", [])
     assert "s3cret" not in str(plan)
 
 

@@ -84,13 +84,9 @@ JUDGED: dict[str, tuple[dict[str, Any], list[str]]] = {
         {"lint": {"strict": True, "ignore": {"update-pause": "somebody looks at each release"}}},
         [],
     ),
-    "a misspelt rule": (
-        {"lint": {"ignore": {"update-puase": "x", "zzz": "x", "health-missing": None}}},
-        [
-            "lint.ignore.update-puase: no rule has this name. Did you mean update-pause?",
-            "lint.ignore.zzz: no rule has this name. Each finding ends with the name of its rule.",
-            "lint.ignore.health-missing: it has no value. Give it one, or take the key out.",
-        ],
+    "an ignored rule without a reason": (
+        {"lint": {"ignore": {"health-missing": None}}},
+        ["lint.ignore.health-missing: it has no value. Give it one, or take the key out."],
     ),
     "no number, no truth": (
         {"probe": {"status": "200", "png": "yes"}},

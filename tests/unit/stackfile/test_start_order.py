@@ -182,7 +182,7 @@ def test_a_service_whose_completion_is_awaited_runs_as_a_job(more, mode, conditi
 
 AT_WEB = "0.yml: services.web.depends_on"
 RESTING = {**DB, "profiles": ["local"]}
-MISSING = ("warning", "service web", "depends-on-missing")
+MISSING = ("notice", "service web", "depends-on-missing")
 # Each row: the services, and (level, place, rule) of each finding.
 FINDINGS = {
     "an unknown name": ({"web": app(bd=HEALTHY), "db": DB}, [("error", AT_WEB, "")]),
@@ -252,7 +252,7 @@ def test_the_lint_reports_depends_on_as_ignored_only_if_it_has_no_effect():
     assert rules(CHAIN, "migrate") == set()
     assert "ignored-depends-on" not in rules(CHAIN, "web")
     assert "ignored-depends-on" in rules({"web": listed("db"), "db": DB}, "web")
-    assert rules({"once": {**app(), "restart": "no"}}, "once") == {"restart-none", "update-pause"}
+    assert rules({"once": {**app(), "restart": "no"}}, "once") == {"restart-none"}
 
 
 # Each row: more keys of a service with `restart: "no"`, and its condition in Swarm.

@@ -6,6 +6,3 @@ stack_definition:
       services: [writer, migrate]
       extensions: [pg_buffercache]  # only a superuser can create it
       connections: "{{ stack_env.CONNECTIONS | default(50) | int }}"
-  lint:
-    ignore:
-      health-missing: the tests read the writers' logs

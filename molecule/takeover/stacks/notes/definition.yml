@@ -6,6 +6,3 @@ stack_definition:
     tick: {when: "* * * * *"}
   routes:
     - {host: notes.example.org, service: web, port: 8080}
-  lint:
-    ignore:
-      health-missing: the test sends its own request

@@ -1,0 +1,46 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Let Swarm roll a failed update back, unless the stack file names a `failure_action`.
+
+Swarm's default is to pause, which leaves the update half-way if the run is interrupted. A service
+gets the setting with new tasks, so an adopted one that is unchanged stays as it is.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from typing import Any
+
+from ..model.api import Api
+from ..stackfile import compose
+from ..stackfile.schema import as_mapping
+from .start_checks import keeps_its_tasks
+
+KEY, ROLLBACK = "failure_action", "rollback"
+
+
+def with_rollback(
+    document: Api, jobs: Collection[str], recorded: Api, running: Mapping[str, Api]
+) -> dict[str, Any]:
+    """Return the file with the setting. `recorded` is the last good release's file.
+
+    Raises ComposeError.
+    """
+    services = dict(document["services"])
+    for name, service in compose.parse(document).services.items():
+        # Swarm takes any end of a task for a failed update.
+        ends = name in jobs or service.mode.endswith("-job") or service.restart.condition != "any"
+        update = _update_config(document, name)
+        if ends or KEY in update:
+            continue
+        had_it = _update_config(recorded, name).get(KEY) == ROLLBACK
+        if had_it or not keeps_its_tasks(name, document, recorded, running):
+            deploy = as_mapping(services[name].get("deploy"))
+            deploy = {**deploy, "update_config": {**update, KEY: ROLLBACK}}
+            services[name] = {**services[name], "deploy": deploy}
+    return {**document, "services": services}
+
+
+def _update_config(document: Api, name: str) -> Api:
+    body = as_mapping(as_mapping(document.get("services")).get(name))
+    return as_mapping(as_mapping(body.get("deploy")).get("update_config"))
