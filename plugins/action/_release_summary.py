@@ -108,5 +108,5 @@ def _updates(args: Mapping[str, Any], facts: Sequence[Mapping[str, Any]]) -> lis
     changed = changed_sources(build, args["images"], seeds, args["sources"], inputs["build_args"])
     if not changed and not args["waiting"]:
         return []
-    found = waiting.findings(inputs["name"], args["waiting"], changed, "auto_tag" in inputs)
+    found = waiting.findings(inputs["name"], args["waiting"], changed, inputs.get("auto_tag", True))
     return [f"Warning: {one.problem}. {one.remedy}" for one in found]

@@ -3,7 +3,7 @@
 stack_definition:
   settings: {port: 0}  # no page for smoke tests: everything needs a login
   strict_env: true
-  # A stack that runs an earlier default keeps it until rolling_update.yml runs without a tag.
+  # A stack that runs an earlier default keeps it until rolling_update.yml runs with -e pull=true.
   former_images:
     prometheus: [docker.io/prom/prometheus:v3.5.3]
     alertmanager: [docker.io/prom/alertmanager:v0.28.1]

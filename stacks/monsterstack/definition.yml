@@ -17,7 +17,7 @@ stack_definition:
   # Images that others build: pinned to a digest at the first deploy and whenever the name changes.
   images:
     redis: docker.io/library/redis:8.2
-  # A stack that runs an earlier default keeps it until rolling_update.yml runs without a tag.
+  # A stack that runs an earlier default keeps it until rolling_update.yml runs with -e pull=true.
   former_images:
     redis: [docker.io/library/redis:8.0]
 

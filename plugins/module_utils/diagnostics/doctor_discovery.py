@@ -126,7 +126,7 @@ def _check_missing_services(case: Case, explained: Explained) -> list[Finding]:
 def repair_remedy(case: Case) -> str:
     if case.repairs_endpoints:
         return "The managers repair lost endpoints, and status.yml shows each repair."
-    return "To have lost endpoints repaired, set swarm_repair_endpoints: true and run site.yml."
+    return "To have lost endpoints repaired, run site.yml without swarm_repair_endpoints: false."
 
 
 def _lost_remedy(case: Case, service: str) -> str:

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Report the newer upstream and base images that a stack with `auto_pull: false` does not take."""
+"""Report the newer upstream and base images that a stack without `auto_pull` does not take."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class KeptImage:
 
 def kept(inputs: Api, running: Mapping[str, str], facts: Sequence[Api]) -> Iterator[KeptImage]:
     """Yield a stack's images whose tags may move. `running` has the images by service."""
-    if inputs.get("auto_pull", True):
+    if inputs.get("auto_pull"):
         return
     stack = inputs["name"]
     pinned = {parse_reference(str(image)).digest for image in inputs["upstream"].values()}

@@ -68,7 +68,7 @@ def services(document: Api, running: Mapping[str, Api]) -> list[str]:
 
 
 def findings(
-    stack: str, deferred: Collection[str], stale: Collection[str], auto_tag: bool = False
+    stack: str, deferred: Collection[str], stale: Collection[str], auto_tag: bool = True
 ) -> list[Finding]:
     """Return a warning for each command that a stack needs.
 

@@ -29,7 +29,7 @@ HUB_KEY = "https://index.docker.io/v1/"
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "armv6l": "arm"}
 # The label of a built image that has the hash of its sources.
 SOURCES = "monsterstack.swarm.sources"
-# With `auto_pull: false`, this label lists the references of the base images, with their digests.
+# Without `auto_pull`, this label lists the references of the base images, with their digests.
 BASES = "monsterstack.swarm.bases"
 
 

@@ -35,7 +35,7 @@ class Asked:
     `tag` is the tag passed with `-e`, or None, and `services` limits the images that get it.
     `replicas` has the passed counts by service. With `load`, images come from archives; with
     `pull`, tags are resolved again, unless that is only the playbook's default (`pull_is_default`)
-    and the stack has `auto_pull: false`. With `recorded`, the run redeploys the recorded release
+    and the stack has no `auto_pull`. With `recorded`, the run redeploys the recorded release
     that rollback.target chooses for `release`.
     """
 

@@ -107,17 +107,23 @@ SCHEMA = Key(
             fits=lambda name: name in (COMPOSE, SWARM),
         ),
         "profiles": Key("list", "profiles whose services run too", each=TEXT),
-        "tag_variable": Key("text", "the variable that `-e tag=` sets (default: TAG)"),
+        "tag_variable": Key(
+            "text",
+            "the variable that `-e tag=` sets (default: TAG, or RELEASE_TAG if `files` lists "
+            "`compose.server.yml`)",
+        ),
         "auto_tag": Key(
             "truth", "whether a release without a tag [makes one](builds.md#automatic-tags)"
         ),
         "auto_pull": Key(
             "truth",
-            "with `false`, upstream and base images [keep their digests](rollouts.md#newer-images) "
-            "until `pull=true` (default: true)",
+            "whether a deploy without a tag takes [newer images](rollouts.md#newer-images) "
+            "(default: false)",
         ),
         "print_url": Key(
-            "truth", "whether `site.yml` ends with the routes' URLs, and checks their DNS records"
+            "truth",
+            "whether `site.yml` ends with the routes' URLs, and checks their DNS records "
+            "(default: with `dialect: compose`)",
         ),
         "strict_env": Key(
             "truth", "whether a name in the inventory's `NAME_env` that `.env` lacks is an error"
@@ -214,7 +220,8 @@ SCHEMA = Key(
                 },
             ),
         ),
-        "backup_all": Key("truth", "whether `backup.yml` also saves the unlisted local volumes"),
+        "backup_all": Key("truth", "whether `backup.yml` also saves the unlisted local volumes (default: with "
+ "`dialect: compose`)"),
         "backup": Key(
             "list",
             "volumes that `backup.yml` saves",
@@ -432,8 +439,7 @@ SCHEMA = Key(
                 "strict": Key("truth", "whether warnings reject a release as errors do"),
                 "errors": Key(
                     "list",
-                    "rules whose warnings reject a release; `init` lists those that protect data "
-                    "or access",
+                    "rules whose warnings reject a release",
                     each=TEXT,
                 ),
                 "ignore": Key(

@@ -25,6 +25,12 @@ STACK_FILE_KEYS = (*ENV_KEYS, "profiles", "tag_variable", "config_folders", "dat
 COMPOSE_KEYS = ("routes", "before", "schedule", "backup", "volumes")
 # Only the names under these keys are read, because evaluating a value may create a secret.
 SECRET_KEYS = ("secrets", "derived_secrets")
+# `init` writes this override file for a Compose application, and lists it under `files`.
+OVERRIDE = "compose.server.yml"
+# `dialect: compose` changes the defaults of these keys.
+COMPOSE_DEFAULTS = {"backup_all": True, "print_url": True}
+# The override file changes these too. A laptop's Compose file may use TAG for any image.
+OVERRIDE_DEFAULTS = {"auto_tag": True, "tag_variable": "RELEASE_TAG"}
 
 T = TypeVar("T", bound="CarriedKeys")
 
@@ -36,8 +42,8 @@ class CarriedKeys:
     # The data that the fields were read from. It may contain passwords.
     written: Mapping[str, object] = field(default_factory=dict, repr=False, compare=False)
 
-    auto_tag: bool = False
-    auto_pull: bool = True
+    auto_tag: bool | None = None  # with None, only edited sources get an automatic tag
+    auto_pull: bool = False
     backup_all: bool = False
     print_url: bool = False
     schedule: dict[str, Any] = field(default_factory=dict)
@@ -46,6 +52,7 @@ class CarriedKeys:
     @classmethod
     def of(cls: type[T], written: Mapping[str, object]) -> T:
         """Fill the fields from definition.yml's keys, which preflight has validated."""
+        written = _with_defaults(written)
         given = [key for key in fields(cls)[1:] if written.get(key.name) is not None]
         return cls(written, **{key.name: _read(key, written) for key in given})
 
@@ -53,10 +60,10 @@ class CarriedKeys:
         """Return the entries for `__inputs`. A boolean that has its default is left out."""
         entries: dict[str, object] = {}
         for key in (key for key in fields(CarriedKeys) if key.name in self.written):
-            if not isinstance(key.default, bool):
+            if not _is_flag(key):
                 entries[key.name] = self.written[key.name]
             elif getattr(self, key.name) != key.default:
-                entries[key.name] = not key.default
+                entries[key.name] = getattr(self, key.name)
         return entries
 
 
@@ -105,11 +112,31 @@ class Definition(CarriedKeys):
         return [*self.before, *self.schedule]
 
 
+def lists_override(files: object) -> bool:
+    """Return whether a definition's `files` are those of an application from `init` or `add`."""
+    return OVERRIDE in as_list(files)
+
+
+def _with_defaults(written: Mapping[str, object]) -> Mapping[str, object]:
+    """Add the keys that follow from `dialect` and `files`."""
+    if written.get("dialect") != COMPOSE:
+        return written
+    defaults: dict[str, object] = dict(COMPOSE_DEFAULTS)
+    if lists_override(written.get("files")):
+        defaults |= OVERRIDE_DEFAULTS
+    missing = {key: value for key, value in defaults.items() if written.get(key) is None}
+    return {**written, **missing}
+
+
+def _is_flag(key: Field[Any]) -> bool:
+    return str(key.type).startswith("bool")
+
+
 def _read(key: Field[Any], written: Mapping[str, object]) -> Any:
     """Convert a key's value to its field's type. The value may be an unevaluated template."""
     value = written[key.name]
     default = key.default if key.default_factory is MISSING else key.default_factory()
-    if isinstance(default, bool):
+    if _is_flag(key):
         return flag(written, key.name)
     if isinstance(default, dict):
         return dict(as_mapping(value))

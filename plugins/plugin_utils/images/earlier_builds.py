@@ -32,7 +32,7 @@ class EarlierBuilds:
     current: Api
 
     def bases(self, stack: ResolvedStack) -> dict[str, dict[str, str]]:
-        """Return the digests for each build's bases. Without `auto_pull: false` there are none."""
+        """Return the digests for each build's bases. With `auto_pull` there are none."""
         if stack.definition.auto_pull:
             return {}
         newest = {base: one["digest"] for base, one in self._answers.items() if one["exists"]}
@@ -55,6 +55,30 @@ class EarlierBuilds:
             found["unknown"] = [key for key in stack.unknown if key not in known]
             found["unknown_bases"] = self._unknown_bases(stack, plans, found["bases"])
         return {key: value for key, value in found.items() if value or key == "unknown"}
+
+    def outdated(self, stack: ResolvedStack) -> list[str]:
+        """Return the builds that would run other sources than the controller's under this tag.
+
+        A running image counts if no node knows its sources. Raises OSError and ValueError.
+        """
+        keeps_tag = str(stack.tag) == str(self.current.get("tag"))
+        running = self.current.get("images", {}) if keeps_tag else {}
+        seeds = {name: seed for host in self.facts for name, seed in host.get("sources", {}).items()}
+        outdated = []
+        for key, build in stack.build.items():
+            if self.run.services and key not in self.run.services:
+                continue
+            name = image_in(self.run.image_prefix, build["repository"])
+            image = running.get(key) or f"{name}:{stack.tag}"
+            seed = seeds.get(base_images.listed(image))
+            if seed is None and key not in running:
+                continue
+            tag = parse_reference(image).tag
+            wanted = wanted_images({key: build}, {}, {}, "", tag, f"{stack.folder}/../..")
+            (plan,) = planned_builds(wanted, stack.build_args)
+            if plan["seed"] != seed:
+                outdated.append(key)
+        return outdated
 
     @cached_property
     def _answers(self) -> dict[str, Api]:

@@ -203,19 +203,14 @@ class Context:
         if data and data["build"]:
             facts = [values.of_host(name).get(HOST_INFO) or {} for name in run.nodes]
             earlier = EarlierBuilds(run, values, facts, state[run.stack].get("current") or {})
-        if data and self._makes_tag(ResolvedStack.from_json(data), state[run.stack]):
-            own = [one for one in located if one["name"] == run.stack]
-            data = self._take(own, {**asked, "tag": auto_tag.PREFIX}, state)[run.stack]
-            neutral = ResolvedStack.from_json(data)
             try:
-                tag = auto_tag.of_sources(neutral, earlier.bases(neutral))
-                data = self._take(own, {**asked, "tag": tag}, state)[run.stack]
-                stacks[run.stack] = data | earlier.inputs(ResolvedStack.from_json(data), True)
+                if self._makes_tag(ResolvedStack.from_json(data), state[run.stack], earlier):
+                    stacks[run.stack] = self._with_auto_tag(located, asked, state, earlier)
+                else:
+                    data |= earlier.inputs(ResolvedStack.from_json(data), False)
             except (OSError, ValueError) as failure:
                 text = f"stack {run.stack}: its sources cannot be built: {failure}"
                 raise AnsibleOptionsError(text) from None
-        elif data and data["build"]:
-            data |= earlier.inputs(ResolvedStack.from_json(data), False)
         if flag(values, "survey_lint") or values.get("release_do") == "lint":
             self.beside(survey_inputs={"stacks": stacks})._lint_template()
         return stacks
@@ -244,14 +239,34 @@ class Context:
         except ValueError as problem:
             raise AnsibleOptionsError(f"{promotion.VARIABLE}: {problem}") from None
 
-    def _makes_tag(self, stack: ResolvedStack, running: Mapping[str, Any]) -> bool:
+    def _makes_tag(
+        self, stack: ResolvedStack, running: Mapping[str, Any], earlier: EarlierBuilds
+    ) -> bool:
         """Return whether the sources give the tag: in rolling_update.yml and a first release."""
         values = self.values
-        if not (stack.definition.auto_tag and stack.build) or stack.errors or "tag" in values:
-            return False
         is_first = flag(values, "release_judges_first") and not running.get("current")
         builds = values.get("images_mode", "build") == "build" and flag(values, "build", True)
-        return builds and (is_first or flag(values, "release_pull"))
+        releases_code = builds and (is_first or flag(values, "release_pull"))
+        if not releases_code or stack.errors or "tag" in values:
+            return False
+        # Preflight has not read the stack's records, so it does not know the running tag.
+        return auto_tag.is_needed(stack, earlier) if running else bool(stack.definition.auto_tag)
+
+    def _with_auto_tag(
+        self,
+        located: list[dict[str, str]],
+        asked: Mapping[str, Any],
+        state: Mapping[str, Any],
+        earlier: EarlierBuilds,
+    ) -> dict[str, Any]:
+        """Return the stack's inputs under its sources' tag. Raises OSError and ValueError."""
+        name = self.run.stack
+        own = [stack for stack in located if stack["name"] == name]
+        data = self._take(own, {**asked, "tag": auto_tag.PREFIX}, state)[name]
+        neutral = ResolvedStack.from_json(data)
+        tag = auto_tag.of_sources(neutral, earlier.bases(neutral))
+        data = self._take(own, {**asked, "tag": tag}, state)[name]
+        return data | earlier.inputs(ResolvedStack.from_json(data), True)
 
     def _take(
         self, located: list[dict[str, str]], asked: Mapping[str, Any], state: Mapping[str, Any]

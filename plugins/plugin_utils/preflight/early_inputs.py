@@ -19,7 +19,7 @@ def may_build(context: Context, host: str) -> bool:
     return (
         values.get("survey_operation") == "rolling_update"
         and bool(stack.build)
-        and ("tag" in values or stack.definition.auto_tag)
+        and ("tag" in values or bool(stack.definition.auto_tag))
         and host == context.hosts.plan["primary"]
         and flag(values, "build", True)
         and not flag(values, "ansible_check_mode")

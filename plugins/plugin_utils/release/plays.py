@@ -103,7 +103,7 @@ class ReleasePlays:
 def job_hosts(hostvars: Mapping[str, Api], groups: Groups) -> list[str]:
     """Return the hosts for the role scheduled_jobs: reachable managers, and workers with its timer.
 
-    Without schedules there are none, and with swarm_repair_endpoints all reachable nodes.
+    The repair of endpoints needs all reachable nodes. Without it and schedules there are none.
     """
     primary = groups.get(PRIMARY) or ()
     nodes = [*groups.get("managers", ()), *groups.get("workers", ())]
@@ -116,7 +116,7 @@ def job_hosts(hostvars: Mapping[str, Api], groups: Groups) -> list[str]:
         return [
             name for name, one in seen.items() if "engine" in one and one.get("job_timer") is None
         ]
-    if primary and boolean(hostvars[nodes[0]].get("swarm_repair_endpoints"), strict=False):
+    if primary and boolean(hostvars[nodes[0]].get("swarm_repair_endpoints", True), strict=False):
         return [name for name in nodes if "engine" in _facts(hostvars[name])]
     # A stack's host has its facts as a template, which cannot be evaluated through hostvars.
     had_schedules = any(_facts(hostvars[name]).get("has_schedules") for name in primary)

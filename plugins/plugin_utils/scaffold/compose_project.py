@@ -24,7 +24,7 @@ from ...module_utils.model.lint_rules import raised
 from ...module_utils.preflight.projects import VARIABLE as PROJECT_NAME
 from ...module_utils.preflight.stack_folders import is_override
 from ...module_utils.stackfile.definition import FILE, VARIABLE, inventory_variable
-from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.definition_data import Definition, lists_override
 from ...module_utils.stackfile.schema import as_list, as_mapping
 from ..applications import data as application_data
 from ..applications import example_env, web_service
@@ -72,13 +72,6 @@ stack_definition:
       port: {port}
       edge_only: true  # the nodes do not publish this port
   settings: {{port: 0}}  # checks go through the route
-  print_url: true
-  backup_all: true  # an archive takes every volume
-  auto_tag: true  # a deploy without a tag builds the changed sources
-  auto_pull: false  # upstream and base images change only with `deploy --pull`
-  tag_variable: RELEASE_TAG  # TAG keeps the value that it has under Compose
-  lint:
-    errors: [container-database, mount-data, route-access]  # these findings reject a release
 """
 
 
@@ -136,7 +129,9 @@ def existing_stack(folder: Path) -> str | None:
     files = sorted(folder.glob(f"stacks/*/{FILE}"))
     # Only the first application's route has the inventory's `domain`.
     for file in sorted(files, key=lambda one: "{{ domain " not in text_or_empty(one)):
-        if re.search(r"(?m)^ +auto_tag:", text_or_empty(file)) and listed_files(file):
+        keys = _definition(file)
+        # The first versions of init wrote `auto_tag`, and no override file.
+        if listed_files(file) and (lists_override(keys["files"]) or "auto_tag" in keys):
             return file.parent.name
     return None
 

@@ -10,7 +10,7 @@
     tasks_from: login.yml
   when: __inputs.needs_login
 
-# With auto_pull: false, the digests of the base images are part of an automatic tag.
+# Without auto_pull, the digests of the base images are part of an automatic tag.
 - name: Resolve new base images
   ansible.builtin.include_tasks: bases.yml
   when: __inputs.unknown_bases is defined

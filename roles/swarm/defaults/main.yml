@@ -26,7 +26,7 @@ swarm_subnet_size: 24
 swarm_heartbeat_period: 0
 
 # true: the managers replace tasks that Swarm's network has lost. The playbooks install the timer for that.
-swarm_repair_endpoints: false
+swarm_repair_endpoints: true
 
 # MTU of the links between the nodes, for all overlay networks. 0: a new cluster gets the smallest of the nodes'
 # interfaces, and a running one keeps its own. Another value restarts the engines, one drained node at a time.

@@ -47,7 +47,7 @@ argument_specs:
         description: Seconds between two heartbeats of a node, which is down after three missed ones. 0 keeps the cluster's value.
       swarm_repair_endpoints:
         type: bool
-        default: false
+        default: true
         description: Whether the managers replace tasks that Swarm's network has lost. The playbooks install the timer for that.
       swarm_mtu:
         type: int

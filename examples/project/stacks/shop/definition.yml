@@ -4,8 +4,6 @@ stack_definition:
     - host: "{{ domain if stack == 'shop' else stack ~ '.preview.' ~ domain }}"
       service: web
       port: 8000
-  # Upstream and base images change only with --pull. The doctor reports newer ones.
-  auto_pull: false
   # A release that fails this check is rolled back.
   smoke:
     - {name: home page, path: /, contains: shop}

@@ -13,7 +13,6 @@ ansible_ssh_common_args: -o StrictHostKeyChecking=accept-new
 # swarm_address_pool: [10.201.0.0/16, 10.202.0.0/15, 10.204.0.0/16]
 # swarm_data_path_port: 8472        # another one than Swarm's own below VMware NSX
 # swarm_mtu: 1400                   # below a tunnel; otherwise it is detected
-# swarm_repair_endpoints: true      # the managers replace tasks that Swarm's network has lost
 # swarm_encryption: false           # on a private network that you trust and that drops ESP
 # swarm_autolock: true              # a rebooted manager then waits for its key
 

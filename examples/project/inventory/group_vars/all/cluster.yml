@@ -14,9 +14,6 @@ backup_dir: backups
 # The cluster knows this project by this name, and lets no other change its stacks. Keep it.
 project_name: shop
 
-# The managers replace a task that gets no traffic because Swarm's network has lost its endpoint.
-swarm_repair_endpoints: true
-
 # Certificates from Let's Encrypt, instead of a private CA.
 # edge_env: {ACME_EMAIL: ops@example.com}
 

@@ -3,7 +3,6 @@ stacks_dir: "{{ ansible_inventory_sources | select('search', 'inventory/?$') | l
 stacks: [miniflux, postgres, edge]
 node_labels: {postgres: "true"}
 virtual_address: 198.18.41.100/24
-swarm_repair_endpoints: true
 swarm_heartbeat_period: 10  # three machines share two cores
 
 postgres_env:
