@@ -114,13 +114,13 @@ def test_changed_sources_under_the_running_tag_are_named(make_stack):
     put(stack, {"web/Dockerfile": f"FROM {image()}\nCOPY page /\n".encode(), "web/page": b"one"})
     write(stack, services={"web": service(image="same/web:${TAG:-1}", build="web")})
     stack.succeed()
-    assert "-e tag=" not in stack.succeed().text
+    assert "have changed since the build" not in stack.succeed().text
     put(stack, {"web/page": b"two"})
     run = stack.succeed()
     assert (run.changed, stack.inside("cat", "/page")) == (0, "one")
-    assert "-e tag=" in run.text
+    assert "have changed since the build" in run.text
     broken = service(image="same/web:${TAG:-1}", build="web", command=["false"])
     write(stack, services={"web": broken})
     run = stack.run("site.yml")
     assert (run.code, run.verdicts["web"] == "converged") == (2, False), run.output
-    assert "-e tag=NEW_TAG" in run.text
+    assert "To release them" in run.text

@@ -74,7 +74,7 @@ def take_over(*words, stack="monsterstack", tasks=4):
 
 def named_updates(run):
     """Return the arguments of each rolling_update.yml that a run advises."""
-    return set(re.findall(r"rolling_update\.yml.*? (-e stack=\w+(?: -e tag=NEW_TAG)?)", run.text))
+    return set(re.findall(r"rolling_update\.yml.*? (-e stack=\w+)", run.text))
 
 
 def sql(statement):
@@ -122,7 +122,7 @@ def test_the_edge_a_database_and_a_schedule_are_taken_over_restored_and_updated(
     moment = sql("SELECT now()").replace(" ", "T")
     sql("UPDATE notes SET note = 'later'")
 
-    updates = {"-e stack=edge", "-e stack=notes", "-e stack=postgres -e tag=NEW_TAG"}
+    updates = {"-e stack=edge", "-e stack=notes", "-e stack=postgres"}
     assert named_updates(take_over(*words, stack="notes", tasks=2)) == updates
     assert sql("SELECT note FROM notes") == "later"
     assert wait_for_a_job_run()["number"] > first_run["number"]

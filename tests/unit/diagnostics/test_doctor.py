@@ -453,7 +453,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     ),
     "the same only in the routing mesh": (
         lambda c: [one.update(mesh={"shop_page": ["t1"]}) for one in c.checkups.values()],
-        [("error", ["service shop_page", "swarm_repair_endpoints: true"])],
+        [("error", ["service shop_page", "swarm_repair_endpoints: false"])],
     ),
     "the same in one of two networks": (
         all_of(as_the_edge, forgets_a_task),
@@ -624,7 +624,7 @@ def test_lost_dnsrr_endpoints_are_found_while_another_node_is_down(lost: int) ->
         view["services"].clear()
     (found,) = (one for one in doctor.diagnose(cluster.case()) if one.rule == "service-discovery")
     assert (found.level, found.where) == ("error", "service shop_page")
-    assert "swarm_repair_endpoints: true" in found.remedy
+    assert "swarm_repair_endpoints: false" in found.remedy
 
 
 def test_an_unreachable_manager_is_reported_with_the_quorum_margin() -> None:

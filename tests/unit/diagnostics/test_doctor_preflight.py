@@ -194,7 +194,7 @@ def test_the_doctor_prints_the_command_for_each_pending_update(tmp_path):
     remedies = [one["remedy"] for one in report["findings"] if one["check"] == "stack-updates"]
     assert sorted(remedy.partition("rolling_update.yml ")[2] for remedy in remedies) == [
         "-e stack=map",
-        "-e stack=postgres -e tag=NEW_TAG",
+        "-e stack=postgres",
     ], done.output
 
 

@@ -109,7 +109,7 @@ module.exit_json(sealed=envelope.seal(asdict(Outcome(images=found)), key[::-1]))
 FILES = {
     "stack.yml": "services: {web: {build: {context: ., args: {A: '1'}}}}",
     "Dockerfile": "FROM scratch\nARG A\nARG VERSION\n",
-    "definition.yml": "stack_definition: {auto_tag: true, auto_pull: false}",
+    "definition.yml": "stack_definition: {auto_tag: true}",
 }
 
 

@@ -1,4 +1,4 @@
-"""With `auto_pull: false`, upstream and base images keep their digests until a typed pull."""
+"""By default, upstream and base images keep their digests until a typed pull."""
 
 from __future__ import annotations
 
@@ -102,7 +102,7 @@ class Project:
 
     def stack(self, tag, services=()):
         build = {n: {"context": str(self.folder / n), "repository": n} for n in ("web", "worker")}
-        definition = Definition(auto_pull=False, build=build)
+        definition = Definition(build=build)
         asked = Asked(tag, services)
         inputs = stack_inputs("shop", definition, {}, asked, {"current": self.current})
         return ResolvedStack(**encode(inputs), definition=definition, folder="stacks/shop")

@@ -141,15 +141,18 @@ def test_the_role_runs_on_reachable_and_on_demoted_managers(had, labels, hosts):
         "w1": {"survey_host": {"job_timer": None}},
         "w2": {"survey_host": {"job_timer": True}},
     }
+    hostvars["m1"]["swarm_repair_endpoints"] = False
     groups = {"swarm_primary": ["m1"], "managers": ["m1", "m2"], "workers": ["w1", "w2"]}
     assert job_hosts(hostvars, groups) == hosts
 
 
-@pytest.mark.parametrize(("setting", "hosts"), [(True, ["m1", "w1"]), ("false", ["w1"])])
+@pytest.mark.parametrize(
+    ("setting", "hosts"), [({}, ["m1", "w1"]), ({"swarm_repair_endpoints": "false"}, ["w1"])]
+)
 def test_the_role_runs_wherever_repairs_are_turned_on_or_off(setting, hosts):
     files = {"/usr/local/lib/swarm-jobs/repair-endpoints": ""}
     hostvars = {
-        "m1": {"survey_host": {"engine": {}}, "swarm_repair_endpoints": setting},
+        "m1": {"survey_host": {"engine": {}}, **setting},
         "w1": {"survey_host": {"engine": {}, "files": files}},
         "w2": {"survey_host": {"left_out": {}}},
     }

@@ -83,6 +83,7 @@ def release(tmp_path, playbook, *options, files=None, compared=(), verdicts=(), 
         **{f"community.docker.docker_{n}": [({}, {})] for n in ("login", "stack", "swarm_service")},
     }
     host = {"ansible_host": "127.0.0.1", "secret_key": "k" * 64, "stack_who": "ann", **inventory}
+    host["swarm_repair_endpoints"] = False  # the stand-in has no systemd for its timer
     host["stack_dir"] = str(tmp_path / "manager")
     chosen = "" if "stacks" in inventory else " stack=shop"
     options = ("-e", f"stacks_dir={shop.parent}{chosen}", *options)
