@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/rollback.yml [-e release=previous | -e release=3]: a recorded release again, whole and by digest.
+# ansible-playbook playbooks/rollback.yml [-e release=3]: the previous or another recorded release again, whole and by digest.
 # The numbers of replicas and renewed secrets stay as they are now.
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml

@@ -339,7 +339,7 @@ plan_lines:
   elements: str
 previous:
   description:
-    - The good release with other images or configs that ran before the current one, or null.
+    - The good release that ran before the last change of more than replicas or secrets, or null.
     - Never one that was rolled back from.
   returned: when O(state=read)
   type: dict

@@ -7,7 +7,7 @@ from __future__ import annotations
 import copy
 import hashlib
 import json
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..engine.client import short_name
@@ -24,7 +24,7 @@ from .stored import IMAGE_LABEL, Record, current_record
 
 # Records that differ only in these keys describe the same release.
 INCIDENTAL = (
-    *("number", "when", "who", "commit", "compose", "behind", "undo", "retired"),
+    *("number", "when", "who", "commit", "compose", "undo", "retired"),
     "given_sha256",
 )
 SUMMARY = ("number", "tag", "when", "who", "verdict", "images", "replicas")
@@ -236,61 +236,29 @@ def recorded_configs(records: Iterable[Record]) -> set[str]:
     return {str(body["name"]) for body in bodies if body and body.get("name")}
 
 
-def behind(records: Sequence[Record]) -> dict[int, int | None]:
-    """Map each good release's number to its default rollback target, or None. `records` are sorted
-    newest first.
-
-    Good releases form a chain. A release with new images or configs extends it. A release with the
-    content of an earlier link returns to that link, and the later links are never rollback targets
-    again. Records store the target as "behind"; for records of earlier versions it is derived from
-    their content.
-    """
-    return _targets(records, "behind", _content)
-
-
-def _targets(
-    records: Sequence[Record], key: str, content: Callable[[Record], object]
-) -> dict[int, int | None]:
-    """Return each good record's `key`. A record without it is placed by its `content`."""
-    found: dict[int, int | None] = {}
-    good = {r["number"]: r for r in sorted(records, key=_number) if r["verdict"] == "converged"}
-    last: Record | None = None
-    for number, record in good.items():
-        if key in record:
-            found[number] = record[key]
-        else:
-            place: Record | None = last
-            while place and content(place) != content(record):
-                place = good.get(found[place["number"]] or 0)
-            found[number] = found[place["number"]] if place else last["number"] if last else None
-        last = record
-    return found
-
-
-def _content(record: Record) -> tuple[Any, set[str]]:
-    """Return a release's images and its config names, which contain their content's hash."""
-    return record["images"], recorded_configs([record])
-
-
 def _number(record: Record) -> int:
     return int(record["number"])
 
 
-def previous_record(records: Sequence[Record]) -> Record | None:
-    """Return the default rollback target: the previous good release with other images or configs,
-    never one that was rolled back from."""
-    current = current_record(records)
-    number = behind(records).get(current["number"]) if current else None
-    return next((record for record in records if record["number"] == number), None)
-
-
 def undo_targets(records: Sequence[Record]) -> dict[int, int | None]:
-    """Return for each good release the number of the one that `release=previous` leads to.
+    """Return for each good release the number of the one that a rollback leads to, or None.
 
     Records store the target as "undo". For records of earlier versions it is derived from their
     content: a return to an earlier release's content counts as a rollback.
     """
-    return _targets(records, "undo", _definition)
+    targets: dict[int, int | None] = {}
+    good = {r["number"]: r for r in sorted(records, key=_number) if r["verdict"] == "converged"}
+    last: Record | None = None
+    for number, record in good.items():
+        if "undo" in record:
+            targets[number] = record["undo"]
+        else:
+            same: Record | None = last
+            while same and _definition(same) != _definition(record):
+                same = good.get(targets[same["number"]] or 0)
+            targets[number] = targets[same["number"]] if same else last["number"] if last else None
+        last = record
+    return targets
 
 
 def _undo_target(record: Record, records: Sequence[Record], restores: int) -> int | None:
@@ -314,7 +282,7 @@ def _definition(record: Record) -> tuple[Any, Any]:
     }
 
 
-def undo_record(records: Sequence[Record]) -> Record | None:
+def previous_record(records: Sequence[Record]) -> Record | None:
     """Return what ran before the last release that changed more than replicas or secrets."""
     current = current_record(records)
     number = undo_targets(records).get(current["number"]) if current else None
@@ -362,7 +330,6 @@ def summary(
         "current": public(current),
         "last": public(records[0]) if records else None,
         "previous": public(previous_record(records)),
-        "undo": public(undo_record(records)),
         "history": history_lines(records),
         "releases": [
             {key: record[key] for key in (*SUMMARY, "tag_from") if key in record}
@@ -445,18 +412,15 @@ def make_record(
 
 
 def placed(record: Record, records: Sequence[Record], restores: int = 0) -> Record:
-    """Return a new record with the targets of both kinds of rollback.
+    """Return a new record with the target of its rollback.
 
     `records` are those before it, and `restores` is the release that it rolls back to, or 0.
     """
-    # A rollback may leave a service with data on a newer image, and still is a return.
     earlier = next((one for one in records if one["number"] == restores), record)
-    returned = {**record, "images": earlier["images"]}
     return {
         **{key: value for key, value in record.items() if key != "commit"},
         **({"commit": earlier["commit"]} if "commit" in earlier else {}),
         **({"job_images": earlier["job_images"]} if "job_images" in earlier else {}),
-        "behind": behind([returned, *records]).get(record["number"]),
         "undo": _undo_target(record, records, restores),
     }
 
@@ -482,7 +446,7 @@ def _plain(record: Record) -> Record:
 def to_prune(records: Sequence[Record], keep: int) -> list[int]:
     """Return the numbers of the releases to delete (`records` newest first).
 
-    The current release and the rollback targets always stay, so that scaling ten times does not
+    The current release and the rollback's target always stay, so that scaling ten times does not
     make a rollback impossible."""
-    spared = [current_record(records), previous_record(records), undo_record(records)]
+    spared = [current_record(records), previous_record(records)]
     return [record["number"] for record in records[keep:] if record not in spared]

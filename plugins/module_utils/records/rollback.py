@@ -15,26 +15,15 @@ class MissingReleaseError(ValueError):
 
 
 def target(stack: str, summary: Mapping[str, Any], release: Any) -> dict[str, Any]:
-    """Return the record that `-e release=` means: a number, PREVIOUS, or None for the default.
+    """Return the record that `-e release=` means: a number, or else the previous release.
 
-    `summary` is history.summary's. The default's record gets a `warning` if it skips a release
-    that changed only settings. Raises MissingReleaseError.
+    `summary` is history.summary's. Raises MissingReleaseError.
     """
-    warning = ""
-    if release == PREVIOUS:
-        found = summary.get("current" if is_beyond(summary, "undo") else "undo")
+    if release in (None, PREVIOUS):
+        found = summary.get("current" if is_beyond(summary) else "previous")
         text = (
             f"The stack {stack} has no earlier good release that differs in more than replica "
             "counts or secrets. Choose any release with -e release=N."
-        )
-    elif release is None:
-        found = summary.get("current" if is_beyond(summary) else "previous")
-        warning = "" if is_beyond(summary) else _skipped_settings(stack, summary)
-        text = (
-            f"The stack {stack} has no earlier good release with other images or config files. A "
-            "rollback skips releases that differ only in environment, replicas or other settings, "
-            "and those that were rolled back. Undo a change of settings with -e release=previous, "
-            "or choose any release with -e release=N."
         )
     else:
         releases = summary.get("releases") or ()
@@ -43,33 +32,18 @@ def target(stack: str, summary: Mapping[str, Any], release: Any) -> dict[str, An
     if not found:
         history = "; ".join(summary.get("history") or ()) or "none"
         raise MissingReleaseError(f"{text} Recorded releases: {history}.")
-    return {**found, "warning": warning} if warning else dict(found)
+    return dict(found)
 
 
-def _skipped_settings(stack: str, summary: Mapping[str, Any]) -> str:
-    """Return a warning if the default rollback goes further back than the last release."""
-    current, default, undo = (summary.get(key) for key in ("current", "previous", "undo"))
-    if not (current and default and undo):
-        return ""
-    if undo["number"] == default["number"] or undo["images"] != current["images"]:
-        return ""
-    return (
-        f"The last release of the stack {stack} changed only settings. This rollback skips release "
-        f"{undo['number']} ({undo['tag']}), which ran before it, and returns to release "
-        f"{default['number']} ({default['tag']}). To undo only the settings, use "
-        f"-e release={undo['number']}; next time, -e release=previous does that."
-    )
-
-
-def is_beyond(summary: Mapping[str, Any], earlier: str = "previous") -> bool:
+def is_beyond(summary: Mapping[str, Any]) -> bool:
     """Return whether an interrupted release or a manual change came after the last good release. A
     rollback then returns to the last good release, not to the one before.
 
-    `summary` comes from history.summary. An interrupted rollback to the release under the key
-    `earlier` does not count. Nor do replicas, which a rollback keeps.
+    `summary` comes from history.summary. An interrupted rollback to the previous release does not
+    count. Nor do replicas, which a rollback keeps.
     """
     running = summary.get("running") or {}
-    current, previous = (summary.get(key) or {} for key in ("current", earlier))
+    current, previous = (summary.get(key) or {} for key in ("current", "previous"))
     now, before = (record.get("images") or {} for record in (current, previous))
     images = {name: live["image"] for name, live in running.items() if "image" in live["drift"]}
     if images:

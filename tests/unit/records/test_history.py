@@ -394,6 +394,16 @@ PREVIOUS: dict[str, tuple[list[tuple[str, str]], int | None]] = {
 }
 
 
+def written(records):
+    """Store the records in turn. A tag that an earlier release has is a rollback to that one."""
+    stored = []
+    for record in reversed(records):
+        previous = release.previous_record(stored)
+        restores = previous["number"] if previous and previous["tag"] == record["tag"] else 0
+        stored.insert(0, release.placed(record, stored, restores))
+    return stored
+
+
 @pytest.mark.parametrize("told", [False, True], ids=["by their images", "as recorded"])
 @pytest.mark.parametrize(("rows", "number"), PREVIOUS.values(), ids=PREVIOUS)
 def test_a_rollback_targets_the_previous_good_release(
@@ -401,11 +411,7 @@ def test_a_rollback_targets_the_previous_good_release(
 ) -> None:
     records = history(*rows)
     if told:
-        # Written one after the other, as releases are; those of earlier versions do not tell it.
-        written: list[Record] = []
-        for record in reversed(records):
-            written.insert(0, release.placed(record, written))
-        records = written
+        records = written(records)
     found = release.previous_record(records)
     assert (found["number"] if found else None) == number
 
@@ -414,16 +420,17 @@ def test_a_release_that_changed_only_a_config_can_be_rolled_back() -> None:
     """Releases with the same images but different configs are separate rollback targets."""
     records = history(("1", GOOD), ("1", GOOD))
     for number, record in enumerate(records):
-        record["compose"] = {"configs": {"feeds": {"name": f"shop_feeds_{number}"}}}
+        record["compose"] = {
+            "services": {"web": {"image": "web:1", "configs": [{"source": "feeds"}]}},
+            "configs": {"feeds": {"name": f"shop_feeds_{number}"}},
+        }
     assert (release.previous_record(records) or {}).get("number") == 1
     assert release.history_lines(records)[0].endswith(", feeds 0")
 
 
 def test_pruning_old_records_does_not_make_a_rollback_go_forward() -> None:
-    written: list[Record] = []
-    for record in reversed(history(("1", GOOD), ("2", GOOD), ("1", GOOD))):
-        written.insert(0, release.placed(record, written))
-    assert release.previous_record(written[:2]) is None
+    records = written(history(("1", GOOD), ("2", GOOD), ("1", GOOD)))
+    assert release.previous_record(records[:2]) is None
 
 
 def test_pruning_after_repeated_scaling_keeps_the_rollback_target() -> None:

@@ -1,4 +1,4 @@
-"""Where `rollback.yml -e release=previous` leads, and when the default rollback warns."""
+"""Where a rollback leads."""
 
 import pytest
 
@@ -54,9 +54,9 @@ UNDONE = {
 @pytest.mark.parametrize("earlier_version", [False, True])
 @pytest.mark.parametrize(("steps", "number"), UNDONE.values(), ids=UNDONE)
 def test_previous_undoes_the_last_release(steps, number, earlier_version):
-    record = chosen(recorded(*steps, earlier_version=earlier_version), "previous")
-    assert record["number"] == number
-    assert "warning" not in record
+    records = recorded(*steps, earlier_version=earlier_version)
+    assert chosen(records, "previous")["number"] == number
+    assert chosen(records, None)["number"] == number
 
 
 def test_a_release_that_brings_an_old_setting_back_can_be_undone():
@@ -74,21 +74,11 @@ def test_after_an_interrupted_release_previous_is_the_last_good_one():
     assert chosen(recorded(V2, SETTING), "previous", {"web": running})["number"] == 3
 
 
-@pytest.mark.parametrize(
-    ("steps", "number", "warns"),
-    [
-        ([V2, SETTING], 1, True),
-        ([V2, SETTING, SCALE], 1, True),
-        ([V2, SCALE, ROTATE], 1, False),
-        ([SETTING, V2], 2, False),
-    ],
-    ids=str,
-)
-def test_the_default_rollback_warns_when_it_skips_a_settings_change(steps, number, warns):
-    record = chosen(recorded(*steps), None)
-    assert (record["number"], "-e release=2" in record.get("warning", "")) == (number, warns)
+def test_a_stored_target_that_skips_settings_is_ignored():
+    newest, *older = recorded(V2, SETTING)
+    assert chosen([{**newest, "behind": 1}, *older], None)["number"] == 2
 
 
 def test_pruning_after_many_scalings_keeps_the_rollback_target():
     records = recorded(V2, SETTING, *({"replicas": count} for count in range(3, 15)))
-    assert set(history.to_prune(records, 10)) == {3, 4, 5}
+    assert set(history.to_prune(records, 10)) == {1, 3, 4, 5}

@@ -88,7 +88,7 @@ def test_the_tag_comes_from_the_request_the_history_or_the_definition(
 
 NOWHERE: dict[str, tuple[dict[str, Any], Any, str]] = {
     "no such number": (RUNNING, 7, "has no release 7. Recorded releases: 3: 2.0; 2: 1.9; 1: 1.0."),
-    "none before it": ({**RUNNING, "previous": None}, None, "no earlier good release with other"),
+    "none before it": ({**RUNNING, "previous": None}, None, "no earlier good release that"),
     "nothing is recorded": ({}, "1", "has no release 1. Recorded releases: none."),
 }
 
