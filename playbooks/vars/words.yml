@@ -92,8 +92,7 @@ command_groups:
   Release:
     deploy:
       examples: [deploy --dry-run, deploy, deploy --tag 2.0, deploy --pull --services db]
-      details: A project around a Compose file builds the sources that have changed. Other projects build only for a
-        new --tag. In a stack from 'init', images such as postgres:17 change only with --pull. A failed release is
+      details: Edited sources are built. Images such as postgres:17 change only with --pull. A failed release is
         rolled back.
     rollback:
       examples: [rollback, rollback 12]
@@ -373,7 +372,7 @@ words:
     help_in:
       adopt.yml: the version that runs now
       lint.yml: the version to check; by default the running one
-      rolling_update.yml: the version to release; by default a hash of the sources with auto_tag, or else the running one
+      rolling_update.yml: the version to release; by default a hash of edited sources, or else the running one
     playbooks: [adopt.yml, lint.yml, node_replace.yml, restore.yml, rolling_update.yml, scale.yml, site.yml, volume_keep.yml]
   build:
     kind: bool
@@ -385,7 +384,7 @@ words:
     help: takes the newest image behind each tag, such as postgres:17
     help_in:
       rolling_update.yml: takes the newest image behind each tag, such as postgres:17; on by default only without a tag
-        and with auto_pull, which init turns off
+        and with auto_pull
     playbooks: [node_replace.yml, restore.yml, rolling_update.yml, scale.yml, site.yml]
   images_from:
     kind: name

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
-from ..model.findings import Finding, warning
+from ..model.findings import Finding, error, warning
 from ..model.run import names_in
 from ..stackfile import route_labels
 from ..stackfile.compose import Compose, Service
@@ -81,7 +81,7 @@ def check(compose: Compose, service: Service, is_reported: bool) -> Iterator[Fin
         if guards and is_open and (is_routed or not is_read):
             text = "Traefik does not read the labels of its containers, "
             text += f"so the middleware {guards} protects nothing"
-            yield warning(where, text, PROTECT, ACCESS)
+            yield error(where, text, PROTECT, ACCESS)
         elif not (is_read or is_reported):
             more = " and others" if len(inside) > MOST_NAMED else ""
             names = ", ".join(sorted(inside)[:MOST_NAMED]) + more
@@ -115,9 +115,8 @@ def _unused(
         if name not in used and kind != "forwardauth":
             text = f"no router of this stack at the edge uses its middleware {name}"
             if kind in _GUARDS:
-                yield warning(
-                    where, f"{text}, which protects nothing", PROTECT, ACCESS if is_open else UNUSED
-                )
+                report, rule = (error, ACCESS) if is_open else (warning, UNUSED)
+                yield report(where, f"{text}, which protects nothing", PROTECT, rule)
             else:
                 yield warning(
                     where, text, "Name it in a router's middlewares, or take it out.", UNUSED

@@ -59,7 +59,7 @@ def check_updates(document: Compose, running: Mapping[str, Api]) -> Iterator[Fin
                 f"{short_image(service.image)}; a rollback will not undo that"
             )
             remedy = (
-                "Back up before such a release. A stack with `auto_pull: false` in definition.yml "
+                "Back up before such a release. A stack without `auto_pull` in definition.yml "
                 "follows a tag only with -e pull=true."
             )
             yield service_finding("data-image-update", service, text, remedy)

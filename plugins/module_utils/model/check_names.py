@@ -72,7 +72,7 @@ CHECKS: dict[str, Check] = {
             "node-disk": "a disk without space or inodes",
             "host-updates": "nothing; it warns of pending security updates and reboots",
             "image-support": "nothing; it warns of an image that gets no more security fixes",
-            "image-updates": "nothing; with `auto_pull: false`, it warns of newer images",
+            "image-updates": "nothing; without `auto_pull`, it warns of newer images",
             "network-addresses": "nothing; it warns of a network or address pool that is 80% full",
             "firewall-rules": "an engine that has lost its iptables rules",
             "cluster-state": "a node that is down or outside the swarm, or a lost manager",

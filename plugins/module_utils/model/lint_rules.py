@@ -145,7 +145,7 @@ RULES: dict[str, Rule] = {
     "route-open": _warning(
         "a published port that bypasses the password or the networks of a service's route"
     ),
-    "route-access": _guess("a login or an allow list in Traefik labels that have no effect"),
+    "route-access": _guard("a login or an allow list in Traefik labels that have no effect"),
     "route-unread": _warning(
         "labels for Traefik that the `edge` does not read as they are meant, in its network"
     ),

@@ -220,8 +220,11 @@ SCHEMA = Key(
                 },
             ),
         ),
-        "backup_all": Key("truth", "whether `backup.yml` also saves the unlisted local volumes (default: with "
- "`dialect: compose`)"),
+        "backup_all": Key(
+            "truth",
+            "whether `backup.yml` also saves the unlisted local volumes (default: with "
+            "`dialect: compose`)",
+        ),
         "backup": Key(
             "list",
             "volumes that `backup.yml` saves",

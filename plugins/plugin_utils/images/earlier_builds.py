@@ -63,7 +63,9 @@ class EarlierBuilds:
         """
         keeps_tag = str(stack.tag) == str(self.current.get("tag"))
         running = self.current.get("images", {}) if keeps_tag else {}
-        seeds = {name: seed for host in self.facts for name, seed in host.get("sources", {}).items()}
+        seeds = {
+            name: seed for host in self.facts for name, seed in host.get("sources", {}).items()
+        }
         outdated = []
         for key, build in stack.build.items():
             if self.run.services and key not in self.run.services:
