@@ -10,6 +10,7 @@ from typing import Any
 
 from ..module_utils.engine import lock
 from ..module_utils.model.codec import decode, encode
+from ..module_utils.release import unjudged
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import ReleaseRequest
 from ..module_utils.release.database_move import Writes
@@ -18,6 +19,7 @@ from ..module_utils.release.outcome import FollowUp, ReleaseOutcome, TaskResults
 from ..module_utils.release.plan import ReleasePlan, file_head
 from ..module_utils.rollout import ended
 from ..module_utils.rollout.convergence import Verdict
+from ..module_utils.rollout.route_result import RouteResult
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.output import printing, progress
 from ..plugin_utils.release.run_locks import RunLocks
@@ -122,7 +124,9 @@ class ActionModule(StackAction):
         jobs = {name: body["image"] for name, body in self._comparison.jobs.items()}
         stacks = self.variables.get("survey_inputs", {}).get("stacks", {})
         commit = outcome.stack in stacks and git.head(stacks[outcome.stack]["folder"])
+        faults = unjudged.route_faults(decode(RouteResult, route) for route in outcome.routes)
         return {
+            **({"route_faults": faults} if faults else {}),
             **({"commit": commit} if commit else {}),
             **({"job_images": jobs} if jobs else {}),
             "stack": outcome.stack,

@@ -14,6 +14,7 @@ from ..module_utils.rollout.task_logs import log_prefix, masked
 from ..module_utils.stackfile.objects import content_bytes
 from ..plugin_utils.edge import wait as edge_wait
 from ..plugin_utils.output import progress
+from ..plugin_utils.preflight.skip_checks import is_return
 from ..plugin_utils.release.run_locks import OwnedAction
 
 
@@ -30,6 +31,8 @@ class ActionModule(OwnedAction):
         self._variables = task_vars or {}
         if has_routes:
             edge_wait.wait(self._variables)
+            if is_return(self._variables):
+                self._task.args["routes"] = {**self._task.args["routes"], "is_return": True}
         with progress.following(self, task_vars, mask=self._mask):
             result = super().run(tmp, task_vars)
         for name, service in result.get("services", {}).items():

@@ -85,6 +85,10 @@ options:
         type: list
         elements: dict
         default: []
+      is_return:
+        description: In a rollback or recovery, only a new 5xx or an unreachable route fails.
+        type: bool
+        default: false
       ca:
         description: Certificates to trust besides those of the host, as PEM text.
         type: str
@@ -341,7 +345,12 @@ def start_route_watch(module: AnsibleModule, engine: Engine, exits: ExitStack) -
         return None
     before = [decode(RouteResult, one) for one in given["before"]]
     release = Release(
-        params["stack"], given["changed"], before, params["ill_before"], params["patience"]
+        params["stack"],
+        given["changed"],
+        before,
+        params["ill_before"],
+        params["patience"],
+        given["is_return"],
     )
     client = exits.enter_context(closing(PageClient(engine, given["ca"])))
     return RouteWatch(engine, client, release)
@@ -427,6 +436,7 @@ def main() -> None:
                 "options": {
                     "changed": {"type": "list", "elements": "str", "default": []},
                     "before": {"type": "list", "elements": "dict", "default": []},
+                    "is_return": {"type": "bool", "default": False},
                     "ca": {"type": "str", "default": ""},
                 },
             },

@@ -100,9 +100,7 @@ def test_the_lint_finds_all_problems_at_once(tiny, tmp_path):
 def test_the_history_leads_back_and_outlives_the_services(tiny, tmp_path):
     tiny.up()
     succeeds(tiny.release("2", "probe=false"))
-    # No release has other images, and none has this number.
-    for words in ((), ("release=999",)):
-        assert tiny.run("playbooks/rollback.yml", *words).code != 0
+    assert tiny.run("playbooks/rollback.yml", "release=999").code != 0
     assert tiny.recorded() == [1, 2]
     assert succeeds(tiny.run("playbooks/rollback.yml", "release=1")).lost == 0
     tiny.responds_as("1")

@@ -42,7 +42,6 @@ def test_a_bad_release_is_rolled_back_and_rollback_restores_what_ran(tiny, start
     first = {"web": tiny.web(environment=AWKWARD, deploy={"labels": AWKWARD}), "other": OTHER}
     tiny.up(first, version="3.12", images={"python": PYTHON, "other": PYTHON})
     assert "version" not in tiny.record(1)["compose"]
-    # rollback.yml leads to a release with other images.
     later = {"images": {"python": PYTHON, "other": OTHER_IMAGE}, "probe": PROBE, "smoke": SMOKE}
     tiny.write({"web": tiny.web(), "other": OTHER}, **later)
     run = tiny.release("2", "serial=2")

@@ -299,7 +299,7 @@ def _followed(
     only_own: bool = False,
 ) -> RouteResult:
     """Follow redirects with their cookies, while they lead to checked routes of the same stack."""
-    url, seen = route.url, set()
+    url, serving, seen = route.url, route, set()
     cookies: dict[str, dict[str, str]] = {}
     for _hop in range(MOST_REDIRECTS):
         jar = cookies.setdefault(urlsplit(url).hostname or "", {})
@@ -316,9 +316,11 @@ def _followed(
             text = error if isinstance(error, OSError) else "its response is not HTTP"
             detail = waited if isinstance(error, socket.timeout) else str(text)
             return replace(result, state=State.UNREACHABLE, status=0, detail=detail)
-        result = replace(result, state=_state(response), status=response.status)
+        result = replace(result, state=_state(response, serving), status=response.status)
         if response.is_unanswered:
             return replace(result, detail=f"clients get {response.status}")
+        if response.status in (route.expected, serving.expected):
+            return replace(result, state=State.OK)
         result = inspect(result, route, url, response)
         if not response.location:
             return result
@@ -332,19 +334,24 @@ def _followed(
         if is_local(target.hostname or "") and target.hostname != route.host and not owner:
             origin = f"{target.scheme}://{target.netloc.rpartition('@')[2]}"
             return replace(result, state=State.LOCAL_REDIRECT, detail=origin)
-        is_ours = owner and owner.stack == route.stack and owner.is_checked
-        if not is_ours or (only_own and owner != route):
+        if not owner or owner.stack != route.stack or not owner.is_checked:
             return result
+        if only_own and owner != route:
+            return result
+        serving = owner
         # The edge redirects plain HTTP to HTTPS.
         url = target._replace(scheme="https", netloc=in_url(target.hostname or "")).geturl()
     return replace(result, state=State.REDIRECT_LOOP)
 
 
-def _state(response: Response) -> State:
+def _state(response: Response, route: Route) -> State:
     if response.is_unanswered:
         return State.UNREACHABLE
     if response.status >= 500:
         return State.SERVER_ERROR
+    # A check has neither a client's login nor its address, also behind the edge.
+    if response.status == 403 and not (route.is_guarded or route.has_login):
+        return State.FORBIDDEN
     return State.BAD_REQUEST if response.status == 400 else State.OK
 
 

@@ -48,7 +48,7 @@ def findings(status: Mapping[str, Any]) -> list[Finding]:
     """Return the findings in swarm_info's result. Another check reports invalid certificates."""
     found = []
     for result in _results(status):
-        if text := route_verdict.problem(result):
+        if (text := route_verdict.problem(result)) and not route_verdict.is_ordinary(result):
             level = error if result.state in ERRORS else warning
             remedy = "" if result.state is State.EDGE_DOWN else route_verdict.remedy(result)
             found.append(level(result.url, text, remedy, CHECK))

@@ -38,6 +38,7 @@ class Release:
     before: Sequence[RouteResult] = ()
     ill_before: Collection[str] = ()
     patience: float = 90.0
+    is_return: bool = False  # a rollback, a restore or a recovery
 
 
 @dataclass(frozen=True)
@@ -175,7 +176,12 @@ class RouteWatch:
             followed.old_work = result.state in WORKING
             return
         followed.result = result = self._judged(result)
-        if result.effect is not Effect.FAILS_RELEASE:
+        is_new = result.service in self._release.changed
+        may_start = is_new and (result.state, result.effect) == (
+            State.SERVER_ERROR,
+            Effect.FAILS_RUN,
+        )
+        if result.effect is not Effect.FAILS_RELEASE and not may_start:
             streak.add_good(tasks)
             followed.is_done = sent.is_last and not (streak.bad or self._may_mend(result, now))
         elif not sent.is_calm or (sent.has_old and not followed.old_work):
@@ -188,7 +194,7 @@ class RouteWatch:
             # Traefik may not have read the route's labels yet.
             least = 2 * self._site.refresh_seconds if self._site else 0
             if streak.lasts(now, max(seconds, least if result.state is State.NO_ROUTE else 0)):
-                followed.is_done = True
+                followed.is_done = sent.is_last or not may_start
 
     def _may_mend(self, result: RouteResult, now: float) -> bool:
         """Return whether a problem of the edge may end within a moment."""
@@ -203,7 +209,7 @@ class RouteWatch:
         worked = route_verdict.worked_before(result, self._release.before)
         changed = result.service in self._release.changed
         is_fronted = bool(self._site and self._site.is_fronted)
-        return route_verdict.judged(result, worked, changed, is_fronted)
+        return route_verdict.judged(result, worked, changed, is_fronted, self._release.is_return)
 
     def _watch_start(self, followed: _Followed, route: Route, tasks: Sequence[Api]) -> None:
         """Reject a task that stays on loopback. Its health check would wait for minutes."""

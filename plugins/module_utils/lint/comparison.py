@@ -41,6 +41,7 @@ from ..release import (
     restarts,
     spec_diff,
     start_checks,
+    unjudged,
     update_defaults,
     volumes,
 )
@@ -161,7 +162,7 @@ def read(engine: Engine, params: Mapping[str, Any], docker: str = "") -> dict[st
         result |= _recorded_release(
             view, number, params.get("secret_names"), params.get("replicas")
         )
-    omitted = ["stands", "relay_nodes", "waiting"]
+    omitted = ["stands", "relay_nodes", "waiting", "unjudged", "recorded_routes"]
     if options.compose_text is not None:
         result |= encode(_compare_text(view, Tools(engine, docker)))
         omitted += VOLUME_RESULTS if options.volumes is None else ()
@@ -404,7 +405,10 @@ def _compare_document(
     pace = timing.pace(document, entries, options.canary_seconds, options.serial)
     needed = any(entry["action"] != "unchanged" for entry in entries.values())
     needed = needed or (jobs.DONE in document and any(step["job"] for step in steps))
-    lines = jobs.order_lines(document, steps, entries) + jobs.lines(steps)
+    good = current_record(view.records)
+    lines = [f"{url} gave 5xx, and is requested again" for url in unjudged.failing_urls(good)]
+    needed = needed or bool(lines)
+    lines += jobs.order_lines(document, steps, entries) + jobs.lines(steps)
     waiting = _waiting(view, entries)
     ran = [n for n in deployable.jobs_in(document) if any(n in step["services"] for step in steps)]
     working = deployable.without_jobs(document, entries, [*waiting, *ran])
@@ -414,8 +418,13 @@ def _compare_document(
     kept = [name for name, entry in entries.items() if entry["action"] in ("unchanged", "removed")]
     versions = {name: int(index) for name, index in options.before.items()}
     watch = verdict.Watch(stack, versions, started=snapshot.now)
-    good = current_record(view.records)
+    # A rollback is compared with what it replaces, because it has no other release to return to.
+    differing = [] if options.restores else unjudged.services(good, view.running)
+    broken = unjudged.failing_since(stack, differing, snapshot)
+    kept = [name for name in kept if name not in broken]
     return Comparison(
+        unjudged=differing,
+        recorded_routes=list(map(encode, unjudged.responses(good))) if good and differing else [],
         plan=entries,
         plan_lines=lines + changes.lines(entries) + found.lines,
         deploy_needed=needed,

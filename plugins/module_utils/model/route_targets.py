@@ -17,10 +17,12 @@ from dataclasses import dataclass
 from urllib.parse import urlsplit
 
 # Followed by a router's name. With the value "false", the router gets no requests.
+# A number is the status that its clients are meant to get.
 CHECK = "monsterstack.swarm.check."
 RELAYED = "monsterstack.swarm.relayed"  # on a service behind a relay: its original labels, as JSON
 ANY_NAME = "route-check"  # stands for the * of a wildcard host
 
+_GUARDS = ("ipallowlist.", "ipwhitelist.", "basicauth.", "digestauth.")
 _TEXT = re.compile(r"`[^`]*`|\"[^\"]*\"")
 _MATCHER = re.compile(r"(\w+)\(\s*(?:`([^`]*)`|\"([^\"]*)\")")
 _WILDCARD = re.compile(r"\^\[\^\.\]\+((?:\w|\\[.-])+)\$")
@@ -41,6 +43,8 @@ class Route:
     stripped: str = ""  # the prefix that the service does not see
     has_login: bool = False  # a middleware may redirect clients to a login page
     is_checked: bool = True
+    is_guarded: bool = False  # it has an allow list or users
+    expected: int = 0  # the status that is right for it
 
     @property
     def url(self) -> str:
@@ -85,7 +89,8 @@ def routes_of(stack: str, service: str, given: Mapping[str, str]) -> list[Route]
             for one in _items(labels.get(f"{router}.middlewares", ""))
         ]
         prefixes = [p for one in used for p in one.get("stripprefix.prefixes", "").split(",")]
-        is_checked = labels.get(CHECK + name, "").lower() != "false"
+        check = labels.get(CHECK + name, "").lower()
+        is_checked = check != "false"
         if place not in routes or not is_checked:
             routes[place] = Route(
                 stack,
@@ -97,6 +102,8 @@ def routes_of(stack: str, service: str, given: Mapping[str, str]) -> list[Route]
                 # A middleware of another service has no options here, and may be a login too.
                 has_login=any(not one or "forwardauth.address" in one for one in used),
                 is_checked=is_checked,
+                is_guarded=any(key.startswith(_GUARDS) for options in used for key in options),
+                expected=int(check) if check.isdecimal() else 0,
             )
     return list(routes.values())
 

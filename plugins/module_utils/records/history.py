@@ -27,6 +27,7 @@ INCIDENTAL = (
     *("number", "when", "who", "commit", "compose", "undo", "retired"),
     "given_sha256",
 )
+ROUTE_FAULTS = "route_faults"
 SUMMARY = ("number", "tag", "when", "who", "verdict", "images", "replicas")
 
 
@@ -366,8 +367,8 @@ def make_record(
     """Return a record of what runs or, if the release did not converge, of what it tried to run.
 
     `given` has tag, verdict, who, when, secrets, scale, tag_from, job_images, commit, given_sha256
-    (of the file's text) and adopted (actual names of secrets and configs by generated name). A
-    missing `document` and None values in `given` are taken from the record `before`."""
+    (of the file's text), route_faults and adopted (actual names of secrets and configs by generated
+    name). A missing `document` and None values in `given` are taken from `before`."""
     before = before or {}
     tag, secrets, scale = given["tag"], given["secrets"], given.get("scale")
     if document is not None:
@@ -387,6 +388,8 @@ def make_record(
     return {
         # Only a release from a git checkout has this key.
         **({"commit": commit} if commit else {}),
+        # Only a release with a route that did not respond well has this key.
+        **({ROUTE_FAULTS: dict(given[ROUTE_FAULTS])} if given.get(ROUTE_FAULTS) else {}),
         # Only a stack with jobs before its releases has this key.
         **({"job_images": dict(job_images)} if job_images else {}),
         # Only an adopted stack has this key.
@@ -428,8 +431,9 @@ def placed(record: Record, records: Sequence[Record], restores: int = 0) -> Reco
 def known_as(record: Record, records: Sequence[Record]) -> Record | None:
     """Return an equivalent existing record, or None. The candidates are the last record and the
     current good one, which matches if a failed attempt in between left no trace."""
+    keys = {*record, ROUTE_FAULTS}.difference(INCIDENTAL)
     for known in (records[0] if records else None, current_record(records)):
-        if known and all(record[k] == _plain(known).get(k) for k in record if k not in INCIDENTAL):
+        if known and all(record.get(key) == _plain(known).get(key) for key in keys):
             return known
     return None
 

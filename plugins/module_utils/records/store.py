@@ -70,6 +70,7 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
         scale=params["scale"],
         given_sha256=params["given_sha256"],
         job_images=params.get("job_images"),
+        route_faults=params.get("route_faults"),
         commit=params.get("commit"),
         when=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
     )

@@ -28,6 +28,9 @@ class Comparison:
     relay_nodes: str = ""
     settled: dict[str, Any] | None = None
     ill: dict[str, str] = field(default_factory=dict)
+    unjudged: list[str] = field(default_factory=list)  # they differ from the last good release
+    # With unjudged services, the encoded RouteResults of the last good release.
+    recorded_routes: list[dict[str, Any]] = field(default_factory=list)
 
     # The stack file.
     text: str = ""

@@ -13,7 +13,7 @@ from ..engine.transient import is_rejection
 from ..model.codec import decode
 from ..model.redaction import docker_error
 from ..rollout.convergence import Verdict
-from ..rollout.route_result import Effect, RouteResult
+from ..rollout.route_result import Effect, RouteResult, State
 from ..rollout.spread import Before
 from .comparison import Comparison
 from .config import RecordId
@@ -113,6 +113,9 @@ class ReleaseOutcome:
             verdict, what, details = Verdict.ROLLED_BACK, "canary rejected", [canary["why"]]
         elif rejected := _route_lines(routes, Effect.FAILS_RELEASE):
             verdict, details = Verdict.FAILED, rejected
+        # Without a good record, each further run judges the release again.
+        elif plan.current is None and any(map(_is_failing_server, routes)):
+            verdict, details = Verdict.FAILED, _route_lines(routes, Effect.FAILS_RUN)
         # A node that passes no request while the others respond correctly is not the release's
         # fault, nor is a controller that reaches no node.
         elif verdict is Verdict.CONVERGED and smoke_failed and smoke.get("wrong", True):
@@ -133,7 +136,7 @@ class ReleaseOutcome:
                     "manager.",
                 ]
             if broken := _route_lines(routes, Effect.FAILS_RUN):
-                failure += ["A route does not work, but not because of the release:", *broken]
+                failure += ["A route does not work, and a rollback would not help:", *broken]
             if smoke_failed:
                 failure += ["The smoke test failed, but not because of the release:", *findings]
             failure = failure and [_headline(plan, verdict.value), *failure]
@@ -300,6 +303,11 @@ class ReleaseOutcome:
                 ]
                 lines.append(RETRY if rollback.verdict is Verdict.CONVERGED else DOCTOR)
         return replace(self, rollback=rollback, failure=[*self.failure, *causes, *lines])
+
+
+def _is_failing_server(route: TaskResult) -> bool:
+    result = decode(RouteResult, route)
+    return result.state is State.SERVER_ERROR and result.effect is Effect.FAILS_RUN
 
 
 def _route_lines(routes: Sequence[TaskResult], effect: Effect, prefix: str = "") -> list[str]:

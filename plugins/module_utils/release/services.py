@@ -17,7 +17,7 @@ from ..rollout import events, time_limits, timing, verdict
 from ..rollout.snapshot import Snapshot
 from ..rollout.task_logs import read_crash_log
 from ..stackfile import objects, relay
-from . import changes, volumes
+from . import changes, unjudged, volumes
 
 PAUSE = 1.0  # the longest pause between two polls, in seconds
 
@@ -41,7 +41,7 @@ def standing(
     if not good or not good.get("compose") or not good.get("given_sha256"):
         return None
     existing, used = set(secrets), set(good["secrets"])
-    if not used <= existing:
+    if not used <= existing or unjudged.failing_urls(good):
         return None
     entries = changes.entries_of(good["compose"], running, good)
     if any(entry["action"] != "unchanged" for entry in entries.values()):

@@ -11,6 +11,7 @@ from enum import Enum
 class State(str, Enum):
     OK = "ok"
     BAD_REQUEST = "bad_request"
+    FORBIDDEN = "forbidden"
     REDIRECT_LOOP = "redirect_loop"
     LOCAL_REDIRECT = "local_redirect"
     SERVER_ERROR = "server_error"
@@ -20,8 +21,10 @@ class State(str, Enum):
     UNCHECKED = "unchecked"  # the manager could not send the request
 
 
+# In these states the service responds, but clients get no page.
+REFUSING = (State.BAD_REQUEST, State.FORBIDDEN, State.REDIRECT_LOOP, State.LOCAL_REDIRECT)
 # In these states the service has responded, and not with 5xx.
-WORKING = (State.OK, State.BAD_REQUEST, State.REDIRECT_LOOP, State.LOCAL_REDIRECT)
+WORKING = (State.OK, *REFUSING)
 NOT_REACHED = (State.UNREACHABLE, State.NO_ROUTE)
 
 
@@ -39,7 +42,7 @@ class Effect(str, Enum):
 
     NONE = "none"
     WARNING = "warning"
-    FAILS_RUN = "fails_run"  # the release is not the cause, and stays
+    FAILS_RUN = "fails_run"  # a rollback would not help, so the release stays
     FAILS_RELEASE = "fails_release"
 
 

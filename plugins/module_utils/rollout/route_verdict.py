@@ -8,9 +8,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from urllib.parse import urlsplit
 
-from .route_result import NOT_REACHED, WORKING, Certificate, Effect, RouteResult, State
+from .route_result import NOT_REACHED, REFUSING, WORKING, Certificate, Effect, RouteResult, State
 
 OPT_OUT = "To release without this request, give the route `check: false` in definition.yml."
+EXPECT = "If that response is right, give the route `expect: {status}` in definition.yml."
 ON_LOOPBACK = "it listens only on "  # begins the detail of an unreachable route
 # A server that is still starting, or a proxy in front of one, responds with these.
 STARTING = (502, 503, 504)
@@ -19,6 +20,9 @@ REMEDIES = {
     State.BAD_REQUEST: (
         "The application probably rejects the name {host}. Add it to its allowed hosts "
         "(ALLOWED_HOSTS in Django)."
+    ),
+    State.FORBIDDEN: (
+        "The application probably rejects the name {host}, or cannot read or find its index page."
     ),
     State.REDIRECT_LOOP: (
         "The application probably takes the request for plain HTTP, because TLS ends at the edge. "
@@ -58,6 +62,7 @@ def problem(result: RouteResult) -> str:
     return {
         State.OK: points if result.wrong_origin else "",
         State.BAD_REQUEST: f"{service} responds with 400",
+        State.FORBIDDEN: f"{service} responds with 403",
         State.REDIRECT_LOOP: f"{service} redirects without end",
         State.LOCAL_REDIRECT: f"{service} redirects clients to {detail}",
         State.SERVER_ERROR: f"{service} responds with {result.status}",
@@ -88,7 +93,8 @@ def certificate_problem(result: RouteResult) -> str:
 
 
 def worked_before(result: RouteResult, before: Iterable[RouteResult]) -> bool:
-    """Return whether the previous release responded without 5xx, also under another host name."""
+    """Return whether the previous release responded better, also under another host name."""
+    better = (State.OK,) if result.state in REFUSING else WORKING
     path = urlsplit(result.url).path
     similar = [
         one
@@ -96,24 +102,37 @@ def worked_before(result: RouteResult, before: Iterable[RouteResult]) -> bool:
         if one.url == result.url or (one.service, urlsplit(one.url).path) == (result.service, path)
     ]
     same = [one for one in similar if one.url == result.url] or similar
-    return bool(same) and all(one.state in WORKING for one in same)
+    return bool(same) and all(one.state in better for one in same)
+
+
+def is_ordinary(result: RouteResult) -> bool:
+    """Return whether a response is no fault by itself: many APIs have no page at their root."""
+    return result.state is State.FORBIDDEN
 
 
 def judged(
-    result: RouteResult, worked: bool, changed: bool, is_fronted: bool = False
+    result: RouteResult,
+    worked: bool,
+    changed: bool,
+    is_fronted: bool = False,
+    is_return: bool = False,
 ) -> RouteResult:
     """Return a result with its effect and message.
 
     `worked` is the result of worked_before. `changed` says that the release changes the service,
     and `is_fronted` that clients may get the certificate of a proxy in front of the edge.
+    `is_return` marks a rollback, a restore or a recovery, which fewer responses may stop.
     """
     text, remedies = problem(result), [remedy(result)]
+    if is_ordinary(result) and not worked:
+        text, remedies = "", []
     effect = Effect.WARNING if text else Effect.NONE
+    is_broken = result.state is State.SERVER_ERROR or (result.state in REFUSING and not is_return)
     if result.state in NOT_REACHED:
         effect = Effect.FAILS_RELEASE if worked or changed else Effect.FAILS_RUN
-    elif result.state is State.SERVER_ERROR and worked:
+    elif is_broken and worked:
         effect, text = Effect.FAILS_RELEASE, f"{text}, and the previous release did not"
-    elif result.state is State.EDGE_DOWN:
+    elif result.state is State.EDGE_DOWN or (result.state is State.SERVER_ERROR and not is_return):
         effect = Effect.FAILS_RUN
     if result.certificate in (Certificate.INVALID, Certificate.OTHER_CA):
         is_fact = result.certificate is Certificate.INVALID and not is_fronted
@@ -122,7 +141,9 @@ def judged(
         text = "; ".join(filter(None, [text, certificate_problem(result)]))
         remedies.append(RENEW)
     is_certain = result.state is State.EDGE_DOWN or result.detail.startswith(ON_LOOPBACK)
-    if effect in (Effect.FAILS_RELEASE, Effect.FAILS_RUN) and not is_certain:
+    if result.state in REFUSING and effect is Effect.FAILS_RELEASE:
+        remedies.append(EXPECT.format(status=result.status))
+    elif effect in (Effect.FAILS_RELEASE, Effect.FAILS_RUN) and not is_certain:
         remedies.append(OPT_OUT)
     message = "\n".join(filter(None, [f"{result.url}: {text}.", *remedies])) if text else ""
     return replace(result, effect=effect, message=message)
@@ -138,6 +159,9 @@ def response_line(result: RouteResult) -> str:
 
 def tolerated_seconds(result: RouteResult, patience: float, has_checks: bool) -> float:
     """Return for how long a release may respond so. Tasks without a health check get more time."""
+    if result.effect is Effect.FAILS_RUN:
+        # No rollback is waiting, and a new database may still be initialising itself.
+        return patience
     seconds = patience / 3 if has_checks else patience
     may_start = result.state in NOT_REACHED or result.status in STARTING
     return seconds if may_start else seconds / 3

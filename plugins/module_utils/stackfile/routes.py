@@ -167,6 +167,8 @@ def _route(name: str, route: Mapping[str, Any]) -> dict[str, str]:
     }
     if str(route.get("check")).lower() == "false":
         labels[f"{CHECK}{name}"] = "false"
+    elif route.get("expect"):
+        labels[f"{CHECK}{name}"] = str(route["expect"])
     if _true(route.get("grpc")):
         labels[f"{service}.server.scheme"] = "h2c"  # HTTP/2 without TLS
     if _true(route.get("sticky")):

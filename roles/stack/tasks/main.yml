@@ -78,7 +78,8 @@
       vars:
         __stack_routes:
           changed: "{{ stack_plan.work.verify.changed }}"
-          before: "{{ stack_plan.routes_before | default([]) }}"
+          before: "{{ stack_plan.recorded_routes or stack_plan.routes_before | default([]) }}"
+          is_return: "{{ stack_plan.request.config.recorded > 0 }}"
           ca: "{{ lookup('monsterstack.swarm._edge_trust') }}"
       register: stack_result
 

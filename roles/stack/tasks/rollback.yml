@@ -35,7 +35,7 @@
       community.docker.docker_swarm_service:
         name: "{{ stack_plan.work.stack }}_{{ item }}"
         state: absent
-      loop: "{{ stack_plan.services | reject('in', __stack_last.services) }}"
+      loop: "{{ (stack_plan.services + stack_plan.unjudged | reject('in', stack_plan.unrecorded_jobs)) | unique | reject('in', __stack_last.services) }}"
       register: __stack_gone
       until: __stack_gone is success
       retries: "{{ __stack_retries }}"

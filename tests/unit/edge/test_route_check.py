@@ -54,6 +54,7 @@ OK = RouteResult("shop", "web", ROUTE.url, State.OK, 200, certificate=Certificat
 RESPONSES = {
     200: OK,
     400: replace(OK, state=State.BAD_REQUEST, status=400),
+    403: replace(OK, state=State.FORBIDDEN, status=403),
     500: replace(OK, state=State.SERVER_ERROR, status=500),
     503: replace(OK, state=State.SERVER_ERROR, status=503),
     502: replace(OK, state=State.UNREACHABLE, status=502),
@@ -81,7 +82,9 @@ def routed(**more):
         ({"host": "*.pre-view.example.com"}, {"host": "route-check.pre-view.example.com"}),
         ({"path": "/api"}, {"path": "/api"}),
         ({"path": "/a!/", "strip_path": True}, {"path": "/a!/", "stripped": "/a!"}),
-        ({"answer_within": "5s", "users": ["a:b"], "sticky": True}, {}),
+        ({"answer_within": "5s", "users": ["a:b"], "sticky": True}, {"is_guarded": True}),
+        ({"allow": ["192.0.2.0/24"]}, {"is_guarded": True}),
+        ({"expect": 403}, {"expected": 403}),
         ({"grpc": True}, {"backend": "h2c://shop_web:8000"}),
         ({"check": True}, {}),
         ({"check": "False", "answer_within": "5s"}, {"is_checked": False}),
@@ -153,17 +156,20 @@ def test_the_site_lists_the_running_proxies_and_the_routes_that_they_reach():
         (500, 200, True, "fails_release"),
         (500, 200, False, "fails_release"),
         (500, 400, True, "fails_release"),
-        (500, None, True, "warning"),
-        (500, 503, True, "warning"),
-        (500, 502, True, "warning"),
+        (500, None, True, "fails_run"),
+        (500, 503, True, "fails_run"),
+        (500, 502, True, "fails_run"),
         (502, None, True, "fails_release"),
         (502, 502, True, "fails_release"),
         (502, 200, False, "fails_release"),
         (502, 502, False, "fails_run"),
         (404, 200, True, "fails_release"),
-        (400, 200, True, "warning"),
-        ("loop", 200, True, "warning"),
-        ("local", 200, True, "warning"),
+        *((now, 200, True, "fails_release") for now in (400, 403, "loop", "local")),
+        *((now, None, True, "warning") for now in (400, "loop", "local")),
+        (400, 400, True, "warning"),
+        (400, 500, True, "warning"),
+        (403, None, True, "none"),
+        (403, 403, True, "none"),
         ("down", 200, True, "fails_run"),
         ("unchecked", 200, True, "warning"),
         ("invalid", 200, True, "fails_run"),
@@ -175,7 +181,7 @@ def test_the_site_lists_the_running_proxies_and_the_routes_that_they_reach():
 def test_a_route_response_decides_between_warning_failure_and_rollback(
     now, before, changed, effect
 ):
-    worked = route_verdict.worked_before(OK, [RESPONSES[before]] if before else [])
+    worked = route_verdict.worked_before(RESPONSES[now], [RESPONSES[before]] if before else [])
     result = route_verdict.judged(RESPONSES[now], worked, changed)
     assert (result.effect, bool(result.message)) == (effect, effect != "none")
 
@@ -186,6 +192,20 @@ def test_a_route_response_decides_between_warning_failure_and_rollback(
     assert bool(outcome.failure) == effect.startswith("fails")
     assert bool(outcome.remarks) == (effect == "warning")
     assert [route["effect"] for route in Release.of(outcome).routes] == [effect]
+
+
+@pytest.mark.parametrize(("now", "worked"), [(400, True), (403, True), (500, False)])
+def test_a_rollback_or_recovery_only_warns_of_these_responses(now, worked):
+    assert route_verdict.judged(RESPONSES[now], worked, True, is_return=True).effect == "warning"
+
+
+def test_a_first_release_with_5xx_is_not_recorded_as_good_and_stays():
+    plan = planned({"state": {}}, {"compose": routed()})
+    result = route_verdict.judged(RESPONSES[500], False, True)
+    report = {"verdict": "converged", "report": [], "ill_before": [], "routes": [encode(result)]}
+    outcome = ReleaseOutcome.of(plan, COMPARISON, TaskResults(convergence=report))
+    assert (outcome.verdict, outcome.rolls_back(plan)) == (Verdict.FAILED, False)
+    assert "web responds with 500" in outcome.failure[1]
 
 
 def test_an_invalid_certificate_behind_another_proxy_is_only_a_warning():
@@ -219,6 +239,7 @@ def test_only_a_real_release_with_a_route_sends_requests(asked, document, reques
         *((one, ["warning"]) for one in (400, "loop", "local", "unchecked", "other_ca")),
         ("unknown_issuer", ["notice"]),
         (200, []),
+        (403, []),
     ],
 )
 def test_the_doctor_reports_each_route_response_at_the_right_level(response, levels):
@@ -239,7 +260,16 @@ def test_the_sockets_explain_an_unreachable_port(sockets, words):
     assert socket_problem(sockets, 80) == words
 
 
-def rollout(monkeypatch, respond, replicas=1, checked=True, edge_from=0, db_from=0, loopback=False):
+def rollout(
+    monkeypatch,
+    respond,
+    replicas=1,
+    checked=True,
+    edge_from=0,
+    db_from=0,
+    loopback=False,
+    before=(OK,),
+):
     """Follow a release on a clock that needs no waiting, and return its last second and results.
 
     A new task runs every 20 s from second 10 on, and the release converges 15 s after the last.
@@ -263,7 +293,7 @@ def rollout(monkeypatch, respond, replicas=1, checked=True, edge_from=0, db_from
         sent[-1].set_result(RESPONSES[respond(clock.now, len(sent) % replicas < new_tasks())])
         return sent[-1]
 
-    release = route_watch.Release("shop", ["web"], [OK])
+    release = route_watch.Release("shop", ["web"], before)
     watch = route_watch.RouteWatch(None, SimpleNamespace(start=start), release)
     service = swarm_service("shop_web")
     if checked:
@@ -293,7 +323,10 @@ def new_tasks_give(response):
 # Each row: the responses, the rollout, the second of the end, and the effect.
 ROLLOUTS = {
     "a good release waits for one request": (new_tasks_give(200), {}, 26, "none"),
-    "a warning does not wait either": (new_tasks_give(400), {}, 26, "warning"),
+    "a warning does not wait either": (new_tasks_give(400), {"before": ()}, 26, "warning"),
+    "400 ends it before it converges": (new_tasks_give(400), {}, 20, "fails_release"),
+    "a first release keeps giving 500": (new_tasks_give(500), {"before": ()}, 100, "fails_run"),
+    "a first release waits for its database": (until(70, 500), {"before": ()}, 72, "none"),
     "500 ends it before it converges": (new_tasks_give(500), {}, 20, "fails_release"),
     "500 ends it at the first of 3 tasks": (
         new_tasks_give(500),

@@ -59,7 +59,7 @@ KILOBYTES = {
     "stack_lock": 48,
     "image_info": 34,
     "_release_plan": 147,  # this and the next request the routes, which only a manager reaches
-    "stack_verdict": 236,
+    "stack_verdict": 245,
     "_release_finish": 183,
     "_registry_expire": 65,
     "stack_absent": 100,
