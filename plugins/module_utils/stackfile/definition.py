@@ -348,6 +348,12 @@ SCHEMA = Key(
                         "whether releases, status and the doctor [request the route]"
                         "(probe.md#route-checks) (default: true)",
                     ),
+                    "expect": Key(
+                        "number",
+                        "an error or redirect status that is right for this route, such as 403",
+                        like="an HTTP status, 300 to 599",
+                        fits=lambda status: str(status).isdecimal() and 300 <= int(status) < 600,
+                    ),
                     "sticky": Key("truth", "whether a client stays with one task"),
                     "strip_path": Key("truth", "whether the service gets the path without `path`"),
                     "redirect": Key(

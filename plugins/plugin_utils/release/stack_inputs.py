@@ -139,8 +139,6 @@ def announce(display: Any, stacks: Mapping[str, Mapping[str, Any]]) -> None:
                 f"rolling back to release {recorded['number']} ({one['tag']}, {recorded['when']})"
             )
             printing.say(display, text)
-            if "warning" in recorded:
-                display.warning(recorded["warning"])
 
 
 def _with_paths(templar: Templar, folder: str, stack: ResolvedStack) -> ResolvedStack:
