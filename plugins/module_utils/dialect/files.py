@@ -123,7 +123,7 @@ def _from_files(draft: Draft, key: str, values: Mapping[str, str], files: Files)
         # The inventory overrides .env, also where a service gets the whole file.
         is_dotenv = posixpath.normpath(path) == files.dotenv
         try:
-            text = files.read(path).decode()
+            text = files.read(path).decode("utf-8-sig")
             if options.get("format") == "raw":
                 parsed = DotEnv(read_env_file(text, values))
             else:

@@ -24,7 +24,7 @@ def ignore_file(context: Path, dockerfile: Path) -> Path:
 def unignored(file: Path, context: Path, secrets: Iterable[str]) -> list[str]:
     """Return the patterns that an ignore file lacks for the secrets in its context."""
     with suppress(OSError, ValueError):  # a build reports an unreadable file or an invalid pattern
-        patterns = ignore_patterns(file.read_text("utf-8", "replace") if file.is_file() else "")
+        patterns = ignore_patterns(file.read_text("utf-8-sig", "replace") if file.is_file() else "")
         paths = within(str(context), secrets)
         return [f"/{path}" for path in paths if not is_ignored(path, patterns)]
     return []

@@ -16,7 +16,7 @@ _STARS = ("**", "**/")
 def ignore_patterns(dockerignore: str) -> tuple[str, ...]:
     """The patterns of a .dockerignore in their order; an exception begins with `!`."""
     patterns = []
-    for line in dockerignore.removeprefix("\ufeff").split("\n"):
+    for line in dockerignore.split("\n"):
         if line.strip() and not line.startswith("#"):
             mark = "!" if line.strip().startswith("!") else ""
             path = posixpath.normpath(line.strip().removeprefix(mark).strip())

@@ -46,7 +46,7 @@ def _patterns_of(folder: Path, file: str) -> tuple[str, ...]:
     own = folder / f"{file}.dockerignore"
     dockerignore = own if own.is_file() else folder / ".dockerignore"
     data = dockerignore.read_bytes() if dockerignore.is_file() else b""
-    return ignore_patterns(data.decode("utf-8", "surrogateescape"))
+    return ignore_patterns(data.decode("utf-8-sig", "surrogateescape"))
 
 
 def _never_sent(patterns: Iterable[str]) -> set[str]:

@@ -6,10 +6,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 
 from .yaml_parser import MAX_ALIASED_CHARACTERS, MAX_DEPTH
 
+# The value below this comment is the rest of its line, as Docker's client reads an env_file.
+LITERAL = "# monsterstack: literal"
+_MARK_ABOVE = re.compile(rf"(?m)^{LITERAL}\r?\n\Z")
 _BLANK = r"[ \t\v\f\r\x85\xa0]*"
 _BETWEEN = re.compile(r"(?:\s+|#.*)*")
 _KEY = re.compile(rf"(?:export\s{_BLANK})?([\w.\[\]-]+){_BLANK}(?:([=:]){_BLANK}|\n|\Z)")
@@ -36,7 +40,7 @@ class DotEnv:
 class Entry:
     """A variable as it is written. `value` is None for a name alone, and is not interpolated.
 
-    `start` is the index of the entry in the text, and `span` has the indexes of its value.
+    `start` is the index of the entry or of its LITERAL, and `span` has the indexes of its value.
     """
 
     name: str
@@ -47,15 +51,10 @@ class Entry:
     span: tuple[int, int]
 
 
-def with_line_feeds(text: str) -> str:
-    """Replace the line ends of a text whose first line ends with CR alone. Indexes stay valid."""
-    return re.sub(r"\r(?!\n)", "\n", text) if re.match(r"[^\r\n]*\r(?!\r*\n)", text) else text
-
-
 def entries(text: str) -> Iterator[Entry]:
     """Yield the entries of a `.env` file. Raises ValueError with the line number."""
-    text = with_line_feeds(text)
-    place = counted = int(text.startswith("\ufeff"))
+    text = re.sub(r"\r(?!\r*\n)", "\n", text)  # universal newlines that keep the indexes valid
+    place = counted = 0
     line = 1
     while (between := _BETWEEN.match(text, place)) and (place := between.end()) < len(text):
         line, counted = line + text.count("\n", counted, place), place
@@ -65,6 +64,12 @@ def entries(text: str) -> Iterator[Entry]:
         place = key.end()
         if not key[2]:
             yield Entry(key[1], None, False, line, key.start(), (key.end(1), key.end(1)))
+            continue
+        if mark := _MARK_ABOVE.search(text, *between.span()):
+            start = text.index(key[2], key.end(1)) + 1
+            value = text[start:].partition("\n")[0].removesuffix("\r")
+            place = start + len(value)
+            yield Entry(key[1], value, True, line, mark.start(), (start, place))
             continue
         try:
             value, place, is_literal = _value(text, place)
@@ -107,6 +112,13 @@ def read_dotenv(
         if not filler.complete and not (overrides and name in given):
             result.incomplete[name] = line
     return result
+
+
+def is_read_as_written(value: str) -> bool:
+    """Return whether a value needs no quotes."""
+    with suppress(ValueError):
+        return read_dotenv(f"NAME={value}", {}, {}) == DotEnv({"NAME": value})
+    return False
 
 
 def _value(text: str, place: int) -> tuple[str, int, bool]:

@@ -120,18 +120,13 @@ def line_of(text: str, name: str) -> int:
     return 0
 
 
-def _lines(text: str) -> list[str]:
-    """Split at line feeds only; str.splitlines would split at other characters too."""
-    return [line.removesuffix("\r") for line in text.removeprefix("\ufeff").split("\n")]
-
-
 def read_env_file(text: str, known: Mapping[str, str]) -> dict[str, str]:
     """Parse an `env_file` as Docker's client does. Raises ValueError with the line number.
 
     Quotes and dollars belong to the value. A name alone takes its value from `known`.
     """
     found: dict[str, str] = {}
-    for number, line in enumerate(_lines(text), 1):
+    for number, line in enumerate(re.split(r"\r\n?|\n", text), 1):
         line = line.lstrip()
         if not line or line.startswith("#"):
             continue

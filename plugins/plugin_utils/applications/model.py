@@ -18,10 +18,10 @@ from ...module_utils.images.dockerignore import ignore_patterns, is_ignored
 from ...module_utils.model.references import image_name
 from ...module_utils.stackfile import builds, compose, yaml_parser
 from ...module_utils.stackfile.compose import Port, Volume
-from ...module_utils.stackfile.dotenv import read_dotenv, with_line_feeds
+from ...module_utils.stackfile.dotenv import read_dotenv
 from ...module_utils.stackfile.schema import as_list, as_mapping, networks_of, pairs
 from ...module_utils.stackfile.values import profiles_of
-from ..stackfile.selection import text_of
+from ..stackfile.selection import bytes_of, text_of
 from . import image
 from .image import Image
 
@@ -123,6 +123,7 @@ class Application:
     ) -> None:
         self.paths, self.planned = list(paths), dict(planned or {})
         self.folder, self.dotenv = paths[0].parent, paths[0].parent / ".env"
+        self.check_encoding(self.dotenv)
         self.values = {"PWD": str(self.folder), **self.pairs_in(self.dotenv, given or {})}
         self.values |= given or {}
         self.interpolation = Interpolation()
@@ -143,13 +144,24 @@ class Application:
 
     def _read(self, path: str) -> str:
         file = Path(path)
-        return with_line_feeds(self.planned[file] if file in self.planned else text_of(file))
+        return self.planned[file] if file in self.planned else text_of(file)
 
     def text(self, path: Path) -> str:
-        """Return a file's text, or "" if it is no readable text file."""
-        with suppress(OSError, ValueError):
-            return self._read(str(path)) if path in self.planned or path.is_file() else ""
+        """Return a file's text for inspection, with bad bytes replaced; "" if it is unreadable."""
+        if path in self.planned:
+            return self.planned[path]
+        with suppress(OSError):
+            return bytes_of(path).decode("utf-8-sig", "replace") if path.is_file() else ""
         return ""
+
+    def check_encoding(self, path: Path) -> None:
+        """Raise ValueError if a file of values is not UTF-8. The lint reports an unreadable one."""
+        try:
+            with suppress(OSError):
+                if path.is_file():
+                    self._read(str(path))
+        except UnicodeDecodeError:
+            raise ValueError(f"{path}: it is not saved as UTF-8. Save it as UTF-8.") from None
 
     def path(self, name: object) -> Path:
         return Path(os.path.normpath(self.folder / os.path.expanduser(str(name))))
@@ -184,6 +196,7 @@ class Application:
         files = [self.path(as_mapping(entry).get("path", entry)) for entry in entries]
         environment: dict[str, Any] = {}
         for file in files:
+            self.check_encoding(file)
             environment |= self.pairs_in(file, self.values)
         for key, value in pairs(body.get("environment")).items():
             environment[key] = self.values.get(key) if value is None else value

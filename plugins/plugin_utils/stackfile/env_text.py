@@ -17,7 +17,9 @@ from ...module_utils.stackfile.dotenv import Entry
 from ...module_utils.stackfile.interpolation import read_env_file
 
 _UNQUOTED = re.compile(r"[\w@%+=:,./*-]*")
-_RAW_LINE = re.compile(r"^\ufeff?[^\S\n]*([^\s=#\ufeff][^\s=]*)(?:=(.*?))?\r?$", re.MULTILINE)
+_RAW_LINE = re.compile(
+    rf"(?<![^\r\n])(?:({dotenv.LITERAL})\r?\n)?[^\S\r\n]*([^\s=#][^\s=]*)(?:=([^\r\n]*))?"
+)
 
 
 class Format(Enum):
@@ -38,12 +40,12 @@ def entries(text: str, kind: Format) -> list[Entry]:
     read_env_file(text, {})
     return [
         Entry(
-            name=found[1],
-            value=found[2],
+            name=found[2],
+            value=found[3],
             is_literal=True,
-            line=text.count("\n", 0, found.start()) + 1,
-            start=found.start(1),
-            span=(found.end(1), found.end(1)) if found[2] is None else found.span(2),
+            line=text.count("\n", 0, found.start(2)) + 1,
+            start=found.start(1 if found[1] else 2),
+            span=(found.end(2), found.end(2)) if found[3] is None else found.span(3),
         )
         for found in _RAW_LINE.finditer(text)
     ]
@@ -75,17 +77,36 @@ def differing_names(one: str, other: str, kind: Format) -> list[str]:
 def with_value(text: str, name: str, value: str, kinds: Sequence[Format]) -> str:
     """Return the text with a value that each of `kinds` reads unchanged. Raises ValueError."""
     wanted = [templates(text, kind) | {name: value.replace("$", "$$")} for kind in kinds]
-    if wanted == [templates(text, kind) for kind in kinds]:
-        return text
-    for written in _spellings(value):
-        new = _assigned(text, name, written, kinds[0])
+    for new in _texts_with(text, name, value, kinds):
         with suppress(ValueError):
             if [templates(new, kind) for kind in kinds] == wanted:
                 return new
     raise ValueError(
-        f"the value of {name} needs quotes, which Swarm would keep as a part of it. Put the value "
-        "into a secret, or set `dialect: compose` in definition.yml"
+        f"the value of {name} has several lines, which Docker's env_file cannot hold. Put the "
+        "value into a secret, or set `dialect: compose` in definition.yml"
     )
+
+
+def _texts_with(text: str, name: str, value: str, kinds: Sequence[Format]) -> Iterator[str]:
+    """Yield the texts that may give a variable its value, those with the least change first."""
+    # Without the mark, the lint would ask which of Docker's and Compose's readings is meant.
+    if Format.RAW not in kinds or dotenv.is_read_as_written(value):
+        yield text
+        yield from (_assigned(text, name, written, kinds[0]) for written in _spellings(value))
+    if Format.RAW in kinds:
+        yield _marked(_assigned(text, name, value, Format.RAW), name)
+    else:  # the line of a marked value holds no line break
+        rest = without(text, name, kinds[0])
+        yield from (_assigned(rest, name, written, kinds[0]) for written in _spellings(value))
+
+
+def _marked(text: str, name: str) -> str:
+    """Return a raw text with the mark for a literal value above a variable's lines."""
+    for entry in reversed(entries(text, Format.RAW)):
+        if entry.name == name and not text.startswith(dotenv.LITERAL, entry.start):
+            before = text[: entry.start].rstrip(" \t")
+            text = _appended(before, dotenv.LITERAL) + text[entry.start :]
+    return text
 
 
 def _spellings(value: str) -> Iterator[str]:
@@ -100,7 +121,6 @@ def _spellings(value: str) -> Iterator[str]:
 
 
 def _assigned(text: str, name: str, written: str, kind: Format) -> str:
-    text = dotenv.with_line_feeds(text) if kind is Format.DOTENV else text
     found = [one for one in entries(text, kind) if one.name == name]
     for entry in reversed(found):
         start, end = entry.span
@@ -109,18 +129,21 @@ def _assigned(text: str, name: str, written: str, kind: Format) -> str:
         text = f"{text[:start]}{'=' if entry.value is None else ''}{written}{text[end:]}"
     if found:
         return text
+    return _appended(text, f"{name}={written}")
+
+
+def _appended(text: str, line: str) -> str:
     newline = "\r\n" if "\r\n" in text else "\n"
     text += newline if text and not text.endswith("\n") else ""
-    return f"{text}{name}={written}{newline}"
+    return text + line + newline
 
 
 def without(text: str, name: str, kind: Format) -> str:
     """Return the text without a variable's lines. Raises ValueError."""
-    text = dotenv.with_line_feeds(text) if kind is Format.DOTENV else text
     for entry in reversed([one for one in entries(text, kind) if one.name == name]):
         before, after = text[: entry.start].rstrip(" \t"), text[entry.span[1] :]
         # A quoted value may have another entry on its line.
-        if before.removeprefix("\ufeff")[-1:] in ("", "\n"):
-            after = re.sub(r"\A[^\S\n]*(?:#.*)?\n?", "", after)
+        if before[-1:] in ("", "\r", "\n"):
+            after = re.sub(r"\A[^\S\r\n]*(?:#[^\r\n]*)?\r*\n?", "", after)
         text = before + after
     return text

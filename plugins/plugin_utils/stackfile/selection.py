@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import codecs
 import contextlib
 import errno
 import json
@@ -118,7 +117,7 @@ def definition_text(folder: Path) -> str:
     """Return the text of a stack's definition, even if invalid; "" if it is unreadable."""
     for file in (folder / FILE, folder / FORMER_FILE):
         with contextlib.suppress(OSError):
-            return bytes_of(file).decode("utf-8", errors="replace").replace("\0", "")
+            return bytes_of(file).decode("utf-8-sig", "replace")
     return ""
 
 
@@ -137,9 +136,9 @@ def bytes_of(file: Path) -> bytes:
 def text_of(file: Path) -> str:
     """Read a file of YAML or variables. Raises OSError and UnicodeDecodeError."""
     content = bytes_of(file)
-    # Windows PowerShell writes UTF-16, and Docker's client reads YAML in it.
-    wide = content[:2] in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
-    return content.decode("utf-16" if wide and file.suffix in (".yml", ".yaml") else "utf-8")
+    # YAML has JSON's encodings. Docker's client reads UTF-16 too, which Windows PowerShell writes.
+    is_yaml = file.suffix in (".yml", ".yaml")
+    return content.decode(json.detect_encoding(content) if is_yaml else "utf-8-sig")
 
 
 def nodes_of(file: Path) -> yaml_parser.Node | None:

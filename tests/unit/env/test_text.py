@@ -19,7 +19,8 @@ EDITS = {
     "twice": (DOTENV, "A=1\nAB=2\nA: 3\n", "A=new\nAB=2\nA: new\n", "AB=2\n"),
     "a name alone": (DOTENV, "A\nB=2\n", "A=new\nB=2\n", "B=2\n"),
     "no last newline": (DOTENV, "B=2", "B=2\nA=new\n", "B=2"),
-    "Windows": (DOTENV, "\ufeffA=1\r\nB=2\r\n", "\ufeffA=new\r\nB=2\r\n", "\ufeffB=2\r\n"),
+    "Windows": (DOTENV, "A=1\r\nB=2\r\n", "A=new\r\nB=2\r\n", "B=2\r\n"),
+    "mixed line ends": (DOTENV, "C=3\nA=1\rB=2\r", "C=3\nA=new\rB=2\r", "C=3\nB=2\r"),
     "empty on Windows": (DOTENV, "A=\r\nB=2\r\n", "A=new\r\nB=2\r\n", "B=2\r\n"),
     "alone on Windows": (DOTENV, "A\r\nB=2\r\n", "A=new\r\nB=2\r\n", "B=2\r\n"),
     "raw": (RAW, "#A=0\n A='1' # b\r\nB=\"\n", '#A=0\n A=new\r\nB="\n', '#A=0\nB="\n'),
@@ -41,13 +42,23 @@ def test_a_value_is_read_as_it_was_given(value):
     assert env_text.with_value(text, "A", value, [DOTENV]) == text
 
 
-def test_a_raw_env_file_gets_no_quotes_and_rejects_values_needing_them():
-    text = env_text.with_value("", "A", "a b!", [DOTENV, RAW])
-    assert read_env_file(text, {}) == read_dotenv(text, {}, {}).values == {"A": "a b!"}
-    for value, kinds in (("se$cret", [DOTENV, RAW]), ("se\ncret", [RAW])):
-        with pytest.raises(ValueError, match="quotes") as caught:
-            env_text.with_value("", "A", value, kinds)
-        assert "cret" not in str(caught.value).replace("a secret", "")
+def test_a_raw_env_file_gets_no_quotes_and_rejects_a_value_of_several_lines():
+    assert env_text.with_value("", "A", "a b!", [DOTENV, RAW]) == "A=a b!\n"
+    with pytest.raises(ValueError, match="several lines") as caught:
+        env_text.with_value("", "A", "se\ncret", [RAW])
+    assert "cret" not in str(caught.value).replace("a secret", "")
+
+
+@pytest.mark.parametrize("kinds", [[RAW], [DOTENV, RAW]], ids=["env_file", "also .env"])
+@pytest.mark.parametrize("value", [" a ", "a #b", "$B $$", '"a"', "'a", "${"])
+def test_a_marked_value_has_one_reading_and_loses_its_mark_with_its_line(kinds, value):
+    text = env_text.with_value("A=old # note\r\nC=1\r\n", "A", value, kinds)
+    assert read_env_file(text, {}) == read_dotenv(text, {}, {}).values == {"A": value, "C": "1"}
+    assert env_text.with_value(text, "A", value, kinds) == text
+    assert env_text.without(text, "A", kinds[0]) == "C=1\r\n"
+    for other in ("b$c", "two\nlines"):
+        changed = env_text.with_value(text, "A", other, [DOTENV])
+        assert read_dotenv(changed, {}, {}).values == {"A": other, "C": "1"}
 
 
 def test_only_changed_values_count_as_a_difference():

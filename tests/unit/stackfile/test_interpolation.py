@@ -185,7 +185,7 @@ ENV_FILES = {
     "comments, empty lines": ("# c\n\n  # d\n  X=1", {"X": "1"}),
     "from the variables": ("A\nU", {"A": "a"}),
     "the last one counts": ("X=1\nX=2", {"X": "2"}),
-    "lines of Windows": ("\ufeffX=1\r\nY=2\r\n", {"X": "1", "Y": "2"}),
+    "lines of Windows": ("X=1\r\nY=2\r\n", {"X": "1", "Y": "2"}),
     "only a line feed ends a line": ("X=1\x0b\x852", {"X": "1\x0b\x852"}),
     "any name": ("x.y-z=1\n1=2", {"x.y-z": "1", "1": "2"}),
 }
