@@ -38,6 +38,8 @@ def missing_files(application: Application) -> dict[Path, Path]:
         if as_mapping(entry).get("required", True)
     ]
     if example := example_of(application.dotenv):
+        if application.interpolation.unset and not os.path.lexists(application.dotenv):
+            application.check_encoding(example)
         offered = application.pairs_in(example, {}).keys()
         needed += [application.dotenv] if offered & application.interpolation.unset else []
     needed += [
@@ -97,7 +99,12 @@ def built_in(application: Application) -> Iterator[Finding]:
 
 
 def copies(application: Application, examples: dict[Path, Path]) -> dict[Path, str]:
-    """Return the examples' texts with random secrets. One changes in every place, or in none."""
+    """Return the examples' texts with random secrets. One changes in every place, or in none.
+
+    Raises ValueError.
+    """
+    for example in examples.values():
+        application.check_encoding(example)
     plain = {file: application.text(example) for file, example in examples.items()}
     new: dict[str, str] = {}  # by the old value, or by the name of an empty secret
     for line in (line for text in plain.values() for line in _LINE.finditer(text)):

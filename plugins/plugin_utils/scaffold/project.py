@@ -99,8 +99,12 @@ def ignore(file: Path, patterns: Sequence[str], dry: bool) -> list[str]:
 
 
 def append(file: Path, patterns: Sequence[str], dry: bool) -> None:
-    """Append patterns to an ignore file. Raises OSError."""
+    """Append patterns to an ignore file. Raises OSError and ValueError."""
     text = text_or_empty(file)
+    if "\0" in text:  # as in UTF-16, which Windows PowerShell writes
+        raise ValueError(
+            f"{file}: it is not saved as UTF-8, so it has no effect. Save it as UTF-8."
+        )
     if patterns and not dry:
         file.parent.mkdir(parents=True, exist_ok=True)
         with file.open("a", encoding="utf-8") as opened:
@@ -127,7 +131,7 @@ def rewrite(path: Path, file: File) -> None:
 
 
 def text_or_empty(path: Path) -> str:
-    return path.read_text("utf-8", "replace") if path.is_file() else ""
+    return path.read_text("utf-8-sig", "replace") if path.is_file() else ""
 
 
 def _constraints() -> bytes:
