@@ -7,14 +7,14 @@ The rules are the Compose Specification's. The caller supplies the function that
 
 from __future__ import annotations
 
+import copy
 import posixpath
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..model.findings import Finding, error, warning
+from ..model.findings import Finding, error
 from ..stackfile import compose, yaml_parser
-from ..stackfile.dialect import ADVICE
 from ..stackfile.dotenv import read_dotenv
 from ..stackfile.interpolation import FormatError, Values
 from ..stackfile.schema import as_list, pairs
@@ -64,7 +64,7 @@ def load(
     """Load these files, and every file that they include or extend.
 
     `read` gives a file's text, and may raise OSError and UnicodeDecodeError. With `dialect`,
-    variables and YAML tags follow Compose too.
+    variables follow Compose too.
     """
     loader = _Loader(posixpath.dirname(paths[0]), read, dialect)
     for path in paths:
@@ -101,6 +101,11 @@ class _Loader:
             }
         if chain:
             self._complete_included(source, document)
+        if (replaced := self.project.replaced[source.path]) and not self.dialect:
+            # Docker's rules of merging know no tags, so the earlier files lose these keys here.
+            self.project.documents = copy.deepcopy(self.project.documents)
+            for earlier in self.project.documents.values():
+                forget(earlier, replaced)
         self.project.documents[source.path] = document
 
     def _text(self, path: str, named_in: str) -> str:
@@ -115,17 +120,12 @@ class _Loader:
 
     def _document(self, path: str, named_in: str) -> dict[str, Any]:
         def warn(problem: str) -> None:
-            is_tag = "!reset" in problem and not self.dialect
-            remedy = f"Take it out. {ADVICE}" if is_tag else "Take it out."
-            self.project.remarks.append(warning(path, problem, remedy, "yaml-dropped"))
+            self.project.remarks.append(error(path, problem, "Take it out.", "yaml-dropped"))
 
         if path not in self.parsed:
             text = self.project.texts[path] = self._text(path, named_in)
             try:
-                if self.dialect:
-                    document, self.project.replaced[path] = yaml_parser.load_compose(text, warn)
-                else:
-                    document = yaml_parser.load(text, warn)
+                document, self.project.replaced[path] = yaml_parser.load_compose(text, warn)
             except yaml_parser.YamlError as problem:
                 raise _RejectedError(path, f"invalid YAML: {problem}", "Correct it.") from None
             if not isinstance(document, dict):

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..model.findings import Finding
+from ..model.ignored import restricts
 from ..stackfile.compose_values import ComposeError
 from ..stackfile.schema import as_list
 from ..stackfile.values import MOVED
@@ -130,11 +131,10 @@ def translate_keys(draft: Draft) -> None:
     """Move limits and `platform` under `deploy`, and drop what Swarm lacks. Raises ComposeError."""
     body = draft.body
     _report_build(draft)
-    options = items(body, "security_opt")
-    body["security_opt"] = [entry for entry in options if "no-new-privileges" not in str(entry)]
-    if body["security_opt"] != options:
-        text = "Swarm has no security_opt: setuid programs work, unless the engine forbids them"
-        draft.report(DIFFERS, text)
+    if restricts(items(body, "security_opt")):
+        del body["security_opt"]
+        text = "Swarm has no security_opt, so the container would be less restricted than written"
+        draft.report("ignored-security-opt", text, "Take it out, or run this outside of Swarm.")
     draft.remarks += drop(body, f"service {draft.name}", OF_SERVICES)
     try:
         share = int(body.pop("cpu_quota", 0) or 0) / (int(body.pop("cpu_period", 0) or 0) or 100000)

@@ -48,9 +48,16 @@ def translate_mounts(draft: Draft, named: Collection[str] = ()) -> None:
                 else:
                     mount["source"] = _define_volume(draft, target)
             draft.append("volumes", mount)
+    translate_tmpfs(draft)
+
+
+def translate_tmpfs(draft: Draft) -> None:
+    """Turn `tmpfs` and `shm_size` into mounts, unless their path has one. Raises ComposeError."""
+    body = draft.body
     for entry in as_list(body.pop("tmpfs", None)):
         target, _colon, options = str(entry).partition(":")
-        _mount_tmpfs(draft, absolute(target), options.split(","))
+        if absolute(target) not in _targets(draft):
+            _mount_tmpfs(draft, absolute(target), options.split(","))
     shared_memory = posixpath.join("/dev", "shm")
     if (size := body.pop("shm_size", None)) and shared_memory not in _targets(draft):
         _mount_tmpfs(draft, shared_memory, [f"size={compose.size(size, 'shm_size')}"])
@@ -101,7 +108,7 @@ def share_volumes(draft: Draft, drafts: Mapping[str, Draft]) -> None:
 
 
 def _targets(draft: Draft) -> set[str]:
-    return {absolute(mount["target"]) for mount in items(draft.body, "volumes")}
+    return {absolute(_long(mount)["target"]) for mount in items(draft.body, "volumes")}
 
 
 def volume_key(service: str, path: str) -> str:

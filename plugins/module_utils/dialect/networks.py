@@ -19,6 +19,8 @@ from .service import DIFFERS, DROPPED, UNSUPPORTED, Draft, is_on, items, names_h
 
 HOST = "host-network"
 DATABASE_PORTS = (1433, 3306, 5432, 6379, 9200, 11211, 27017)
+# Mail and DNS servers trust private addresses, which all clients have behind the routing mesh.
+TRUSTING_PORTS = (25, 53)
 # By default docker0 and docker_gwbridge have these subnets on every node.
 _BRIDGES = ("172.17.", "172.18.")
 
@@ -96,11 +98,10 @@ def report_ports(
         for port in service.ports
         if port.protocol != "tcp" or (draft.name, str(port.target)) not in edge_only
     ]
-    if meshed := {port.target for port in published if port.mode == "ingress"}:
-        # Mail and DNS servers often trust private addresses, and would then trust everybody.
-        rule = DROPPED if meshed & {25, 53} else DIFFERS
+    meshed = {port.target for port in published if port.mode == "ingress"}
+    if meshed and meshed.isdisjoint(TRUSTING_PORTS):  # the lint rejects those
         remedy = "If it needs their own, use a route, or publish with `mode: host`."
-        draft.report(rule, "clients of its published ports all have a private address", remedy)
+        draft.report(DIFFERS, "clients of its published ports all have a private address", remedy)
     for target in sorted({port.target for port in service.ports} & set(DATABASE_PORTS)):
         text = f"publishes the database port {target} on every address of the nodes"
         draft.report("port-database", text, "Take it out of `ports`: services reach it without.")

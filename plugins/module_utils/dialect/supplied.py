@@ -100,8 +100,7 @@ def trace(
 
     `dotenv` is the text of .env. The variables in `own` are set by the release itself.
     """
-    for text in project.dotenvs:
-        values = {**read_dotenv(text, values, {}).values, **values}
+    values = known_values(project, values)
     services = as_mapping(document.get("services"))
     resting = _services(project).keys() - services.keys()
     texts: list[tuple[str, _Filled]] = []
@@ -140,6 +139,23 @@ def trace(
                 outside += [name] if filled.used.difference(own) else []
         supplied.entries[service] = sorted(set(outside))
     return variables, supplied
+
+
+def known_values(project: Project, values: Mapping[str, str]) -> Mapping[str, str]:
+    """Return the values, with those from the .env of included files."""
+    for text in project.dotenvs:
+        values = {**read_dotenv(text, values, {}).values, **values}
+    return values
+
+
+def written_texts(project: Project, resting: Collection[str]) -> Iterator[str]:
+    """Yield the texts in the files, before variables apply. Named values are NAME=VALUE."""
+    for key, written in _written(project, resting):
+        named = as_mapping(written).get("args") if key == "build" else written
+        if key in ("environment", "build") and isinstance(named, Mapping):
+            yield from (f"{name}={value}" for name, value in named.items())
+        else:
+            yield from _texts(written)
 
 
 def _services(project: Project) -> dict[str, list[Mapping[str, Any]]]:

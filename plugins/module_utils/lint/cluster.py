@@ -17,7 +17,7 @@ from ..release import volumes
 from ..stackfile import compose, relay
 from ..stackfile.route_claims import claims
 from ..stackfile.route_labels import are_read
-from . import data, lost_variables, neighbours, runner, swarmkit
+from . import data, dropped, lost_variables, neighbours, runner, swarmkit
 from .capacity import room_lines
 from .facts import Image, Swarm
 from .labels import middlewares_of
@@ -218,7 +218,9 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     wishes = {key: params[key] for key in runner.WISHES if key in params}
     skip = params.get("skip_checks", ())
     force, returns = bool(params.get("force")), bool(params.get("returns"))
-    judged = runner.judge(found, wishes, params["remarks"], skip, force=force, returns=returns)
+    found += map(Finding.from_json, params["remarks"])
+    found = dropped.against_running(engine, stack, given, found)
+    judged = runner.judge(found, wishes, (), skip, force=force, returns=returns)
     result = runner.outcome(judged)
     result["room"] = room_lines(document, prepared.nodes, has_workers, params["updating"])
     result["room"] += prepared.lines

@@ -6,21 +6,18 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from ..dialect.files import Files, Interpolation, read_pairs
-from ..dialect.includes import Project
 from ..dialect.lifecycle import START_FIRST
-from ..dialect.service import Draft, names_host, remark
+from ..dialect.service import names_host
 from ..model.findings import Finding, Level
 from ..stackfile import compose
 from ..stackfile.compose import Compose, Service
 from ..stackfile.compose_values import ComposeError
 from ..stackfile.dialect import ADVICE, Notes
 from ..stackfile.route_labels import are_read
-from ..stackfile.schema import as_mapping, pairs
+from ..stackfile.schema import as_mapping
 from .facts import Swarm, service_finding
 
 # A task that has this many seconds to become healthy gets no notice.
@@ -76,38 +73,6 @@ def check_own_proxy(service: Service, swarm: Swarm) -> Iterator[Finding]:
         text = "with --providers.docker, Traefik sees only the containers of its own node"
         remedy = "Use routes in definition.yml, or --providers.swarm with labels under `deploy`."
         yield service_finding("route-one-node", service, text, remedy)
-
-
-def other_environments(
-    project: Project, document: Mapping[str, Any], values: Mapping[str, str], files: Files
-) -> Iterator[Finding]:
-    """Name the variables from an `env_file` that the dialect would give other values."""
-    for name, ours in as_mapping(document.get("services")).items():
-        bodies = [
-            as_mapping(as_mapping(given.get("services")).get(name))
-            for given in project.documents.values()
-        ]
-        theirs: dict[str, Any] = {}
-        for body in (body for body in bodies if body.get("env_file")):
-            listed = Interpolation().fill(body["env_file"], values, escape=False)
-            draft = Draft(name, {"env_file": listed}, {})
-            with suppress(ComposeError):  # Compose cannot read the file, so it has one meaning
-                read_pairs(draft, values, files)
-            theirs |= draft.body.get("environment", {})
-        written = {key for body in bodies for key in pairs(body.get("environment"))}
-        differing = [
-            key
-            for key, text in pairs(as_mapping(ours).get("environment")).items()
-            if key not in written and theirs.get(key, text) != text
-            # The rule env-quotes covers quotes, and braces are escaped later.
-            if not re.fullmatch(r"(['\"]).*\1|.*\{\{.*", text)
-        ]
-        if differing:
-            text = (
-                f"gets {', '.join(differing)} literally from its env_file: comments and dollars "
-                "stay, and the inventory overrides nothing"
-            )
-            yield remark("compose-meaning", f"service {name}", text, ADVICE)
 
 
 def other_defaults(document: Mapping[str, Any], jobs: Collection[str]) -> Iterator[Finding]:

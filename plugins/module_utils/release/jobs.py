@@ -53,7 +53,8 @@ class Step:
 
 def with_conditions(given: Document, text: str) -> dict[str, Any]:
     """Restore the extension keys of `text` that Docker's client may have dropped from `given`."""
-    keys = [key for key in (start_order.KEY, DONE, dialect.KEY) if key in text and key not in given]
+    extensions = (start_order.KEY, DONE, dialect.KEY, compose.TYPED)
+    keys = [key for key in extensions if key in text and key not in given]
     written = compose.load(text) if keys else {}
     return {**given, **{key: written[key] for key in keys if key in written}}
 

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..model.ignored import IGNORED
+from ..model.ignored import IGNORED, restricts
 from ..model.references import image_name
 from . import start_order, yaml_parser
 from .compose_values import ComposeError, finite_number, seconds
@@ -34,6 +34,8 @@ SERVERS = ("mariadb", "memcached", "mongo", "mysql", "nginx", "postgres", "rabbi
 MOST_REPLICAS = 9999  # per service; scale.yml has the same limit
 # This top-level key of a release's file lists the ports that loopback.py took out, by service.
 WITHHELD = "x-monsterstack-loopback"
+# This one names the variables without quotes whose text Docker would change, by service.
+TYPED = "x-monsterstack-typed"
 
 
 @dataclass(frozen=True)
@@ -134,6 +136,7 @@ class Service:
     labels_inside: Mapping[str, str] = field(default_factory=dict)  # of its containers
     command: str = ""  # the words of entrypoint and command
     ignored: tuple[str, ...] = ()  # the service's options that Swarm ignores
+    is_restricted: bool = False  # by `security_opt`
     is_awaited: bool = False  # another service waits for it to complete, so it runs as a job
     may_end: bool = False  # it has `restart: "no"`, and nothing shows that it is a server
     local_names: tuple[str, ...] = ()  # `hostname` and the names under `extra_hosts`
@@ -331,6 +334,7 @@ def _service(name: str, given: Any, withheld: Any) -> Service:
         labels_inside=_environment(body.get("labels"), f"{where}, labels"),
         command=" ".join(_command_text(body.get(key)) for key in ("entrypoint", "command")).strip(),
         local_names=tuple(re.split("[:=]", str(host))[0] for host in hosts if host),
+        is_restricted=restricts(_items(body.get("security_opt"), f"{where}, security_opt")),
         ignored=tuple(
             key for key in IGNORED if body.get(key) and not (key == "restart" and restarts_by(body))
         ),

@@ -13,12 +13,11 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model.findings import Finding, Level, error, warning
+from ..model.findings import Finding, Level, error
 from ..model.text import did_you_mean
 from . import builds, compose, start_order, swarm_terms
 from .completion import completed
 from .compose_values import ComposeError
-from .dialect import ADVICE
 from .interpolation import read_env_file
 from .merging import merged
 from .objects import CONFIG_LIMIT, SECRET_LIMIT, Content, content_of
@@ -44,7 +43,6 @@ TEMPLATE = "compose.yml.j2"
 
 # swarmkit, manager/controlapi/common.go.
 _NAME = re.compile(r"[a-zA-Z0-9]([-_a-zA-Z0-9]*[a-zA-Z0-9])?")
-_QUOTED = re.compile(r"(['\"]).*\1")
 
 
 @dataclass
@@ -279,7 +277,8 @@ class _Contents:
         build = self.result.builds[name] = builds.build_of(given, self.values, secrets)
         for key in builds.ignored(given):
             text, remedy = f"its build.{key} has no effect", "Build it yourself if it needs that."
-            self.result.remarks.append(warning(f"service {name}", text, remedy, "build-ignored"))
+            remark = Finding(Level.NOTICE, f"service {name}", text, remedy, "build-ignored")
+            self.result.remarks.append(remark)
         for source in [one["source"] for one in build.get("secrets", ())]:
             body = as_mapping(secrets.get(source))
             if body.get("external") or not {"content", "environment", "file"} & set(body):
@@ -313,9 +312,7 @@ class _Contents:
                     continue
             data = self._read(f"{where}.env_file", path)
             try:
-                found |= self._unchanged(
-                    str(path), read_env_file((data or b"").decode(), self.values)
-                )
+                found |= read_env_file((data or b"").decode("utf-8-sig"), self.values)
             except UnicodeDecodeError:
                 self._error(
                     f"{where}.env_file", f"{path} is not saved as UTF-8", "Save it as UTF-8."
@@ -323,12 +320,3 @@ class _Contents:
             except ValueError as problem:
                 self._error(f"{where}.env_file", f"{path}: {problem}", "Correct it.")
         return found
-
-    def _unchanged(self, path: str, own: dict[str, str]) -> dict[str, str]:
-        """The values of an env_file, with a warning if some are in quotes."""
-        if quoted := [name for name, text in own.items() if _QUOTED.fullmatch(text or "")]:
-            text = f"Swarm keeps the quotes around the value of {', '.join(quoted)}"
-            remedy = f"Remove the quotes, unless they belong to the value. {ADVICE}"
-            remark = warning(path, f"{text}; Compose removes them", remedy, "env-quotes")
-            self.result.remarks += [] if remark in self.result.remarks else [remark]
-        return own

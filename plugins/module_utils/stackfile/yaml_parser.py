@@ -45,6 +45,11 @@ _TEXT_KEYS = {
     *("uid", "user", "working_dir"),
 }
 _TEXT_PARENTS = ((), ("configs",), ("healthcheck",), ("secrets",))
+# The values under these service keys reach a container or a build as text.
+_PAIRS = (
+    *(("environment",), ("labels",), ("deploy", "labels")),
+    *(("build", "args"), ("build", "labels")),
+)
 
 
 class YamlError(ValueError):
@@ -84,13 +89,19 @@ def load(text: str, warn: Callable[[str], None] | None = None) -> Any:
 
 
 def load_compose(text: str, warn: Callable[[str], None]) -> tuple[Any, list[tuple[str, ...]]]:
-    """As `load`, and return the paths with !reset or !override, where no earlier value counts."""
+    """As `load`, and return the paths with !reset or !override, where no earlier value counts.
+
+    Variables, labels and build arguments keep their text: 01234, 1.10, True.
+    """
     paths: list[tuple[str, ...]] = []
 
     def untagged(node: Node, path: tuple[str, ...]) -> Node:
         if node.tag in (_RESET, _OVERRIDE):
             paths.append(path)
             node = replace(node, tag="")
+        is_pair = path[:1] == ("services",) and path[2:-1] in _PAIRS
+        if is_pair and retyped(node) is not None:
+            return replace(node, plain=False)
         if isinstance(node.value, list):
             return replace(node, value=[inner for inner in node.value if inner.tag != _RESET])
         if not isinstance(node.value, dict):
@@ -100,6 +111,12 @@ def load_compose(text: str, warn: Callable[[str], None]) -> tuple[Any, list[tupl
 
     root = parse(text, warn, (_RESET, _OVERRIDE))
     return None if root is None else _data(untagged(root, ()), ()), paths
+
+
+def retyped(node: Node) -> bool | int | float | None:
+    """Return the number or boolean that Docker makes of a scalar without quotes, else None."""
+    value = _scalar(node) if node.plain and not node.tag else None
+    return None if isinstance(value, str) else value
 
 
 def parse(
@@ -123,10 +140,23 @@ def parse(
         line = text.count("\n", 0, max(text.find(chr(max(error.character, 0))), 0)) + 1
         raise YamlError(f"line {line}: it has a control character") from None
     except yaml.MarkedYAMLError as error:
-        raise YamlError(f"line {error.problem_mark.line + 1}: {_worded(error.problem)}") from None
+        line = error.problem_mark.line + 1
+        problem = _pasted(text, line) or f"line {line}: {_worded(error.problem)}"
+        raise YamlError(problem) from None
     except UnicodeError:
         raise YamlError("it is not valid UTF-8") from None
     return root
+
+
+def _pasted(text: str, failed: int) -> str:
+    """Name what a web page has left in the line where parsing failed, or in the line above."""
+    nearby = list(enumerate(text.split("\n"), 1))[max(failed - 2, 0) : failed]
+    for number, line in nearby:
+        if line.startswith("```"):
+            return f"line {number}: ``` is a fence of Markdown, and no YAML: delete both fences"
+        if re.match(r"[ -]*(?:[\w.-]+:)?\xa0", line):
+            return f"line {number}: there is a no-break space (U+00A0) where YAML needs a space"
+    return ""
 
 
 def _worded(problem: str) -> str:
@@ -160,7 +190,7 @@ class _Composer:
             return node
         node = Node("", line, "" if event.tag in (None, "!") else event.tag)
         if node.tag and not node.tag.startswith(_TAG) and node.tag not in self.tags:
-            self.dropped(f"line {line}: Docker ignores tags such as !reset and !override")
+            self.dropped(f"line {line}: Docker ignores this tag (!)")
         if event.anchor:
             self.anchors[event.anchor] = node
         if isinstance(event, self.yaml.ScalarEvent):

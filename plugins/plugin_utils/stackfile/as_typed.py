@@ -16,6 +16,7 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
+from ...module_utils.lint import readings
 from ...module_utils.model.findings import Finding, error
 from ...module_utils.preflight.stacks import LIST
 from ...module_utils.stackfile import yaml_parser
@@ -28,7 +29,10 @@ ENDINGS = ("", ".yml", ".yaml")
 def check_inventory(
     loader: DataLoader, variables: Mapping[str, Any], stack: str, part: str, given: Any
 ) -> list[Finding]:
-    """The values of a stack's `env` or `build_args` that differ from what was typed."""
+    """The values of a stack's `env` or `build_args` that differ from what was typed.
+
+    A finding with a rule is for the lint, which lets a recovery pass. The others stop every run.
+    """
     if not isinstance(given, Mapping) or all(isinstance(one, str) for one in given.values()):
         return []
     variable = inventory_variable(stack, part)
@@ -40,10 +44,12 @@ def check_inventory(
                 continue
             root = yaml_parser.parse(str(text))
             for name, node in _entries(root, variable, stack, part):
-                value = _changed(node)
+                where, value = f"{file}:{node.line}: {variable}.{name}", _changed(node)
                 # The type too: False equals 0. Another value is one that something else overrides.
                 if value is not None and repr(value) == repr(given.get(name)):
-                    findings.append(_finding(f"{file}:{node.line}: {variable}.{name}"))
+                    findings.append(_finding(where))
+                elif isinstance(given.get(name), bool) and _is_capitalised_boolean(node):
+                    findings.append(_lower_case(where, node.value))
     return findings
 
 
@@ -64,6 +70,15 @@ def check_definition(file: str, root: Node | None) -> list[Finding]:
 def _finding(where: str) -> Finding:
     text = "YAML reads it as a number, a time or true or false, which changes its text"
     return error(where, text, "Write it in quotes.")
+
+
+def _is_capitalised_boolean(node: Node) -> bool:
+    return isinstance(yaml_parser.retyped(node), bool) and not node.value.islower()
+
+
+def _lower_case(where: str, typed: str) -> Finding:
+    remedy = f'Write {typed.lower()}, or "{typed}" in quotes.'
+    return error(where, f"YAML makes {typed.lower()} of {typed}", remedy, readings.NUMBER)
 
 
 def _changed(node: Node) -> Any:

@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
+from ...module_utils.lint import readings
 from ...module_utils.model import networks
 from ...module_utils.stackfile import compose, conversion
 from ...module_utils.stackfile.compose_values import ComposeError
@@ -17,7 +18,7 @@ from ...module_utils.stackfile.compose_values import ComposeError
 def compose_document(text: str) -> dict[str, Any]:
     """Parse a stack file. Raises AnsibleFilterError if the file is invalid."""
     try:
-        return compose.load(str(text))
+        return compose.load(readings.with_numbers_quoted(str(text)))
     except ComposeError as error:
         raise AnsibleFilterError(str(error)) from error
 

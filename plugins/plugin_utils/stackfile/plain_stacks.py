@@ -12,12 +12,13 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.dialect import includes, supplied, translation
+from ...module_utils.dialect import includes, plain_keys, supplied, translation
 from ...module_utils.dialect.files import SHELL, Files, Interpolation
 from ...module_utils.dialect.site_variable import site_variables
 from ...module_utils.images import build_options
 from ...module_utils.lint import dialect as lint_dialect
-from ...module_utils.model.findings import Finding, error, notice, warning
+from ...module_utils.lint import readings
+from ...module_utils.model.findings import Finding, Level, error, notice, warning
 from ...module_utils.preflight.stack_folders import is_override, stack_files_in
 from ...module_utils.stackfile import compose, conversion, database_variables, databases, dialect
 from ...module_utils.stackfile.definition import FILE, FORMER_FILE, VARIABLE
@@ -25,7 +26,7 @@ from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.dotenv import DotEnv, read_dotenv
 from ...module_utils.stackfile.interpolation import line_of
 from ...module_utils.stackfile.schema import as_list, as_mapping
-from . import carried, env_files
+from . import carried, cut_values, env_files
 from .env_files import NONE_STORED, EnvFile, Stored
 from .env_text import Format
 from .selection import bytes_of, has_definition, text_of
@@ -138,7 +139,8 @@ class _Variables:
         self.pwd = os.path.abspath(_base_folder(folder, definition) if self.is_compose else folder)
         self.text, self.findings, found = "", [], DotEnv()
         try:
-            self.text = stored.read(self.file).decode() if stored.is_file(self.file) else ""
+            if stored.is_file(self.file):
+                self.text = stored.read(self.file).decode("utf-8-sig")
             found = read_dotenv(self.text, given, {PWD: self.pwd})
         except UnicodeDecodeError:
             self.findings = [error(str(self.file), "it is not saved as UTF-8", "Save it as UTF-8.")]
@@ -283,11 +285,22 @@ def _read_files(
     else:
         stack = conversion.read(project.texts, values, content, profiles, loaded=project.documents)
         if not stack.findings:
-            stack.remarks += lint_dialect.other_environments(project, stack.document, values, files)
+            stack.remarks += readings.check_env_files(project, stack.document, values, files)
+            stack.remarks += plain_keys.translate(stack.document, settings.routes)
             if Path(paths[0]).name.startswith(COMPOSE_STEMS):
                 stack.remarks += lint_dialect.other_defaults(stack.document, settings.jobs)
     result.read = stack
+    cut_values.check_stack_files(project, values, stack)
+    if interpolation and not stack.findings:
+        passed = [
+            Path(os.path.normpath(locate(path, [])))
+            for path, kind in env_files.named_in(project, values, is_compose=True)
+            if kind is Format.DOTENV
+        ]
+        dotenv = result.env_files[0].path
+        remarks += cut_values.check_env_files(stack_name, passed, dotenv, project, values, stored)
     if not stack.findings:
+        stack.document = readings.with_numbers_noted(project.texts.values(), stack.document)
         own = (PWD, "COMPOSE_PROJECT_NAME", str(definition.tag_variable or TAG_VARIABLE))
         result.trace = partial(supplied.trace, project, stack.document, values, variables.text, own)
     if PWD not in variables.values and result.uses(PWD):
@@ -418,10 +431,11 @@ def _check_build(
     where: str, build: dict[str, Any], beside: Path, folder: Path, remarks: list[Finding]
 ) -> list[Finding]:
     """Check that a build's Dockerfile exists; fix a context relative to the stack's folder."""
-    # These are only warnings, because nothing is built with images_mode: pull.
+    # These are only notices, because nothing is built with images_mode: pull.
     texts = [f"build.{key} has no effect" for key in build_options.NO_EFFECT if build.get(key)]
     texts += build_options.unsupported(build)
-    remarks += [warning(where, text, build_options.ELSEWHERE, "build-ignored") for text in texts]
+    remedy = build_options.ELSEWHERE
+    remarks += [Finding(Level.NOTICE, where, text, remedy, "build-ignored") for text in texts]
     if build_options.URL.search(build["context"]) or build.get("dockerfile_inline"):
         return []
     path = os.path.join(build["context"], build["dockerfile"])

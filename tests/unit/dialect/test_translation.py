@@ -165,15 +165,13 @@ def test_every_service_key_of_the_specification_is_known_and_survives_any_value(
 
 
 ADVISED = {
-    "env-boolean": ("", "error"),
-    "env-file-syntax": ("compose-meaning", "warning"),
-    "env-override": ("compose-meaning", "warning"),
+    "env-file-syntax": ("compose-meaning", "error"),
+    "env-override": ("compose-meaning", "error"),
     "filled-folder": ("compose-meaning", "warning"),
     "health-own-name": ("health-own-name", "error"),
     "health-no-start": ("compose-default", "notice"),
     "helper-exits": ("compose-default", "notice"),
     "names": ("ignored-links", "notice"),
-    "mounts": ("ignored-tmpfs", "warning"),
 }
 
 
@@ -194,8 +192,8 @@ FOUND = {
     "a device": (web(devices=["/dev/dri"]), ["compose-unsupported"]),
     "a shared network": (web({"user": "a"}, network_mode="service:other"), ["compose-unsupported"]),
     "an open database": (web(ports=["9432:5432"]), ["port-database"]),
-    "a mail server": (web(ports=["25:25"]), ["compose-dropped"]),
-    "an unset variable": (web(user="a$A"), ["env-unset"]),
+    "a mail server": (web(ports=["25:25"]), ["port-mesh"]),
+    "an unset variable": (web(user="a${A}"), ["env-unset"]),
     "replicas": (web(image="wordpress", scale=2), ["image-volume"]),
     "own-traefik": (FILES["own-traefik"], ["route-one-node"]),
 }

@@ -189,10 +189,11 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
         ["port-taken"],
     ),
     "a port that another stack takes of its nodes": (
-        web(ports=["53:53/udp"]),
-        known(taken_on_nodes={(53, "udp"): "the service x of the stack y"}),
+        web(ports=["69:69/udp"]),
+        known(taken_on_nodes={(69, "udp"): "the service x of the stack y"}),
         ["port-taken"],
     ),
+    "mail behind the routing mesh": (web(ports=["2525:25"]), KNOWN, ["port-mesh"]),
     "another stack's route": (
         web(deploy={"labels": {"traefik.http.routers.web.rule": "Host(`a.example`)&&Path(`/`)"}}),
         known(taken_routes={"rule Host(`a.example`) && Path(`/`)": "blog_web"}),
@@ -506,7 +507,7 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
             network_mode="host",
             pid="host",
             ipc="host",
-            security_opt=["label:disable"],
+            security_opt=["apparmor=strict"],
             tmpfs=["/tmp"],
             userns_mode="host",
             cgroup_parent="a",
@@ -588,6 +589,7 @@ def test_every_rule_has_a_case() -> None:
     elsewhere |= {"mount-data", "mount-dropped", "database-volume", "database-tables"}
     elsewhere |= {"secret-known", "secret-empty", "env-unread", "env-built", "network-external"}
     elsewhere |= {"env-lost"}  # test_supplied.py
+    elsewhere |= {"env-dollar", "env-number"}  # test_typed_values.py
     elsewhere |= {"env-vault", "env-shared", "staging-shared"}  # test_env_files.py, test_staging.py
     elsewhere |= {"staging-equal"}  # test_cli_env.py
     # test_swarmkit.py

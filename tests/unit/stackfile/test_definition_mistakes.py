@@ -52,6 +52,11 @@ def test_values_that_yaml_preserves_need_no_quotes(tmp_path):
     assert take(tmp_path, {}, inventory)["errors"] == []
 
 
+def test_a_capitalised_boolean_is_an_error_of_the_lint(tmp_path):
+    (remark,) = take(tmp_path, {}, "shop_env: {A: True, B: true, C: 'True'}")["remarks"]
+    assert (remark["rule"], remark["level"], remark["where"][-1]) == ("env-number", "error", "A")
+
+
 def test_build_arguments_need_quotes_too(tmp_path):
     (found,) = take(tmp_path, {"build_args": {"PY": "3"}}, "shop_build_args: {PY: 3.10}")["errors"]
     assert found["where"] == f"{tmp_path}/group_vars/all.yml:1: shop_build_args.PY"

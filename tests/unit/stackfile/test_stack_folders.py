@@ -37,7 +37,7 @@ def write(folder, files):
         (folder / name).write_bytes(text.encode() if isinstance(text, str) else text)
 
 
-def read(folder, files, given=None, **definition):
+def read(folder, files, /, given=None, **definition):
     write(folder, files)
     return plain_stacks.read(folder, Definition.of(definition), given or {})
 
@@ -168,7 +168,7 @@ def test_a_value_that_lacks_a_variable_is_an_error_where_it_is_used(tmp_path):
     assert "hunter2" not in str(plain.read.findings)
 
 
-def test_env_file_quotes_get_a_warning_and_utf_16_is_rejected(tmp_path):
+def test_env_file_quotes_and_utf_16_are_rejected(tmp_path):
     plain = read(tmp_path, {MAIN: web(env_file="app.env"), "app.env": 'TITLE="two words"'})
     assert services(plain)["web"]["environment"] == {"TITLE": '"two words"'}
     assert rules(plain) == ["env-quotes"]

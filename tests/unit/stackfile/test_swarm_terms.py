@@ -159,7 +159,6 @@ WARNED = {
     "tmpfs.mode": ({"volumes": [{"type": "tmpfs", "tmpfs": {"mode": 448}}]}, "ignored-key"),
     "option z": ({"volumes": ["/a:/a:ro,Z"]}, "ignored-key"),
     "build.tags": ({"build": {"tags": ["a"]}}, "build-ignored"),
-    "of A;": ({"env_file": ["quotes.env", "quotes.env"]}, "env-quotes"),
 }
 
 
