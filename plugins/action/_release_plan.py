@@ -12,7 +12,7 @@ from typing import Any
 
 from ..module_utils.engine import envelope
 from ..module_utils.engine.client import EngineError
-from ..module_utils.lint import waiting
+from ..module_utils.lint import readings, waiting
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.passwords import as_variables
@@ -143,7 +143,7 @@ class ActionModule(StackAction):
             "secret_names": request.secret_names,
         }
         local = {"__stack_path": config.template, "__stack_variables": variables}
-        return str(self._inputs.evaluate(TEMPLATE, **local))
+        return readings.with_numbers_quoted(str(self._inputs.evaluate(TEMPLATE, **local)))
 
     def _run_step(
         self, step: str, request: ReleaseRequest, text: str, earlier: Mapping[str, Any]

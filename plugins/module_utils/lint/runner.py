@@ -26,6 +26,7 @@ from . import data
 from .capacity import check_room, inventory_nodes
 from .database_images import check_postgres_mount
 from .dialect import check_own_names, check_own_proxy, relevant
+from .dropped import check_mesh
 from .facts import Swarm, eligible_nodes
 from .hidden_code import check_renewed
 from .image_volumes import check_image_volumes
@@ -168,6 +169,7 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
         findings += check_image(service, swarm)
         findings += check_port_addresses(service)
         findings += check_ignored_options(service)
+        findings += check_mesh(service)
         findings += check_health_command(service)
         findings += check_port_conflicts(service, swarm)
         findings += check_routes(service, compose)

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 
-from ..model.findings import Finding
+from ..model.findings import Finding, Level
 from ..model.lint_rules import ignored_rule
 from ..model.placement import mebibytes
 from ..model.references import ARCHITECTURES, REFERENCE, image_name
@@ -31,7 +32,7 @@ INSTEAD = {
     "devices": "Mount the device as a folder of the host, or run this outside of Swarm.",
     "external_links": "Put both services into one network.",
     "links": "Services in one network reach each other by name; write others under `aliases`.",
-    "network_mode": "For the host's network name `host` as an external network of the service.",
+    "network_mode": "Take it out. For the host's network, join the external network `host`.",
     "privileged": "Name single capabilities under `cap_add`, or run this outside of Swarm.",
     "shm_size": (
         "Write `{type: tmpfs, target: /dev/shm, tmpfs: {size: 268435456}}` under `volumes`; else "
@@ -42,7 +43,7 @@ INSTEAD = {
         "Use deploy.restart_policy instead. Without one, Swarm replaces every task that ends."
     ),
 }
-TRANSLATED = ("container_name", "links", "network_mode", "shm_size", "tmpfs")
+TRANSLATED = ("container_name", "links")
 INSTEAD_OF_OTHERS = "Take it out, or run this outside of Swarm."
 # The further platform that each processor can run.
 ALSO_RUNS = {"linux/amd64": "linux/386", "linux/arm64": "linux/arm"}
@@ -108,7 +109,10 @@ def check_ignored_options(service: Service) -> Iterator[Finding]:
     for option in service.ignored:
         remedy = INSTEAD.get(option, INSTEAD_OF_OTHERS)
         remedy += f" {ADVICE}" if option in TRANSLATED else ""
-        yield service_finding(ignored_rule(option), service, f"Swarm ignores its {option}", remedy)
+        text = f"Swarm ignores its {option}"
+        found = service_finding(ignored_rule(option), service, text, remedy)
+        only_loosens = option == "security_opt" and not service.is_restricted
+        yield replace(found, level=Level.WARNING) if only_loosens else found
 
 
 def check_health(service: Service, swarm: Swarm) -> Iterator[Finding]:

@@ -4,22 +4,21 @@
 
 from __future__ import annotations
 
-# `docker stack deploy` accepts and drops these options. A service may depend on those in MISSED;
-# Swarm has its own mechanism for those in REPLACED.
-MISSED = (
-    "devices",
-    "privileged",
-    "network_mode",
-    "pid",
-    "ipc",
-    "security_opt",
-    "userns_mode",
-    "cgroup_parent",
-    "mac_address",
-    "tmpfs",
-    "shm_size",
-)
+import re
+from collections.abc import Iterable
+
+# `docker stack deploy` accepts and drops these options. A service is likely to depend on those in
+# NEEDED, and may on those in MISSED. Swarm has its own mechanism for those in REPLACED.
+NEEDED = ("devices", "privileged", "network_mode", "pid", "security_opt", "tmpfs", "shm_size")
+MISSED = ("ipc", "userns_mode")
+HARMLESS = ("cgroup_parent", "mac_address")
 REPLACED = ("restart", "links", "external_links", "depends_on", "container_name", "domainname")
-IGNORED = (*MISSED, *REPLACED)
+IGNORED = (*NEEDED, *MISSED, *HARMLESS, *REPLACED)
 # Ignoring one of these lint rules allows a service to leave that kind of mount behind.
 MOVES = {"volume-moves": "volume", "bind-moves": "bind"}
+_LOOSENING = re.compile(r".*[:=](?:unconfined|disable|false)|label[:=]type:spc_t")
+
+
+def restricts(security_options: Iterable[object]) -> bool:
+    """Return whether `security_opt` has an entry that may take rights from a container."""
+    return not all(_LOOSENING.fullmatch(str(option)) for option in security_options)

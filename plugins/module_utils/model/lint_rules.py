@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 
 from .findings import Finding, Level
-from .ignored import MISSED, REPLACED
+from .ignored import HARMLESS, MISSED, NEEDED, REPLACED
 
 
 @dataclass(frozen=True)
@@ -135,6 +135,7 @@ RULES: dict[str, Rule] = {
         "with `dialect: compose`, a published port of an admin console or a debugger"
     ),
     "port-host-full": _error("more tasks with a port in mode `host` than nodes for them"),
+    "port-mesh": _guard("port 25 or 53 newly behind the routing mesh, which hides the clients"),
     "port-dnsrr": _error("a port in mode `ingress` beside `endpoint_mode: dnsrr`"),
     "port-start-first": _error(
         "`start-first` where the old task holds the port of the host; a warning until the "
@@ -254,19 +255,34 @@ RULES: dict[str, Rule] = {
         "with `dialect: compose`, a setting that is left out and that the service may need"
     ),
     "compose-differs": _notice("with `dialect: compose`, a difference that few services notice"),
-    "compose-meaning": _guess("an `env_file` or folder that `dialect: compose` reads differently"),
-    "compose-built": _guess("with `dialect: compose`, a build of an image that Compose pulls"),
+    "compose-meaning": replace(
+        _guard(
+            "a new value in an `env_file` that `dialect: compose` reads differently; a warning for "
+            "a folder"
+        ),
+        guesses=True,
+    ),
+    "compose-built": _notice("with `dialect: compose`, a build of an image that Compose pulls"),
     "compose-default": _notice("a service that Compose would let start slowly, or end"),
     # What Docker's client drops
     **{ignored_rule(name): _warning(f"`{name}`, which Swarm ignores") for name in MISSED},
-    **{ignored_rule(name): _notice(f"`{name}`, which Swarm ignores") for name in REPLACED},
+    **{ignored_rule(name): _guard(f"a new `{name}`, which Swarm ignores") for name in NEEDED},
+    **{
+        ignored_rule(name): _notice(f"`{name}`, which Swarm ignores")
+        for name in (*HARMLESS, *REPLACED)
+    },
+    "ignored-security-opt": _guard("a new `security_opt`; a warning if it restricts nothing"),
     "ignored-depends-on": _notice("`depends_on` that waits for nothing, or with `restart: true`"),
     "ignored-key": _warning(
         "another key that Docker accepts and Swarm ignores, such as `ipv4_address`"
     ),
-    "build-ignored": _warning("a key of `build` that has no effect here"),
-    "env-quotes": _warning(
-        "a value in quotes in an `env_file`: Swarm keeps the quotes, Compose removes them"
+    "build-ignored": _notice("a key of `build` that has no effect here"),
+    "env-quotes": _guard(
+        "a new value in quotes in an `env_file`: Swarm keeps the quotes, Compose removes them"
+    ),
+    "env-dollar": _guard("a dollar that cuts a value short, as in `k7$Rt9`"),
+    "env-number": _guard(
+        "an unquoted `01234` whose service runs with `668`; `True` in the inventory"
     ),
     "env-unset": _warning(
         "a variable without a value in `.env`, or anywhere with `dialect: compose`"
@@ -288,9 +304,7 @@ RULES: dict[str, Rule] = {
     "staging-equal": _guess(
         "a secret, an outside address or a network that an instance has in common with its stack"
     ),
-    "yaml-dropped": _warning(
-        "YAML that Docker drops: a second document, or a tag such as `!reset`"
-    ),
+    "yaml-dropped": _guard("YAML that Docker drops: a second document, or an unknown tag"),
     "file-unread": _notice(
         "a stack file or override file that is not read, or a file that is not where Docker looks"
     ),

@@ -382,7 +382,8 @@ def _resolve_stack(
         # given_values has already reported the floats.
         env = {key: value for key, value in env.items() if not isinstance(value, float)}
     for part, given in (("env", env), ("build_args", inventory.get("build_args"))):
-        findings += as_typed.check_inventory(loader, variables, name, part, given)
+        for finding in as_typed.check_inventory(loader, variables, name, part, given):
+            (described.remarks if finding.rule else findings).append(finding)
     remarks = described.remarks
     if not findings:
         hosts = (variables.get("groups") or {}).get("all") or ()
