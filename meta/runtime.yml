@@ -5,6 +5,7 @@ requires_ansible: ">=2.19.0"
 action_groups:
   engine: # all that ask the Docker Engine, by docker_host
     - _certificate_wait
+    - _container_save
     - _database_handover
     - _database_moved
     - _database_reopen

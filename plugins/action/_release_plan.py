@@ -35,7 +35,8 @@ from ..module_utils.stackfile.compose_values import ComposeError
 from ..plugin_utils.edge.secrets import with_host_names
 from ..plugin_utils.output import lint_report, printing
 from ..plugin_utils.output.advice import as_typed
-from ..plugin_utils.preflight.container_data import ContainerData
+from ..plugin_utils.preflight.container_choice import protect_or_ask
+from ..plugin_utils.preflight.container_data import TO_SAVE, ContainerData, Mode
 from ..plugin_utils.preflight.skip_checks import is_return, skip_checks
 from ..plugin_utils.release.inputs import RoleInputs
 from ..plugin_utils.release.planner import Planner, RejectedError
@@ -62,6 +63,8 @@ class ActionModule(StackAction):
     """Renders the stack file once, plans, lets the manager stage, and prints the plan."""
 
     _wants_routes = False
+    _wants_scan = False
+    _writes: Sequence[Mapping[str, Any]] | None = None  # the manager's scan after the build
     _routes_before: Sequence[Mapping[str, Any]] = ()
 
     def work(self) -> dict[str, Any]:
@@ -172,6 +175,7 @@ class ActionModule(StackAction):
         manager = RemoteManager(partial(self._observe, request.config.name))
         # The first observation also notes how the routes respond, before a job changes anything.
         self._wants_routes = compares_routes(request) and not earlier
+        self._wants_scan = request.purpose is Purpose.RELEASE
         planner = Planner(manager, request, _plain(self._lint_options(request)))
         if earlier:
             compared = decode(Comparison, _plain(encode(decode(Comparison, earlier))))
@@ -184,6 +188,8 @@ class ActionModule(StackAction):
             at_risk = self._protect_data(request, planned.comparison, manager)
         if at_risk.get("failed"):
             return at_risk
+        if at_risk.get(TO_SAVE):
+            plan = replace(plan, prepare=replace(plan.prepare, prepares=True))
         call = self._stage_call(
             request, planned.comparison, plan.prepare.staged, plan.prepare.steps
         )
@@ -212,7 +218,12 @@ class ActionModule(StackAction):
         stack, data = request.config.name, ContainerData(self, self.variables)
         data.use_rules(stack, request.config.lint_rules)
         moves = database_move.due(stack, compared.compose, request.state.running)
-        return data.protect(data.replaced_by(stack, compared, manager, [m.service for m in moves]))
+        if self._writes is not None:
+            data.use_scan(printing.machine(self, self.variables), self._writes)
+        tasks = data.replaced_by(stack, compared, manager, [move.service for move in moves])
+        if request.config.recorded:
+            return data.protect(tasks, Mode.SAVE)
+        return protect_or_ask(self, self.variables, data, tasks, compared)
 
     def _call_module(self, **call: Any) -> dict[str, Any]:
         result = self.call(call=call)
@@ -222,7 +233,9 @@ class ActionModule(StackAction):
 
     def _observe(self, stack: str, call: ObserveCall) -> Observation:
         key, routes, self._wants_routes = envelope.new_key(), self._wants_routes, False
-        result = self._call_module(stack=stack, observe=encode(call), key=key, routes=routes)
+        wanted = {"routes": routes, "scan": self._wants_scan}
+        result = self._call_module(stack=stack, observe=encode(call), key=key, **wanted)
+        self._wants_scan, self._writes = False, result.get("writes", self._writes)
         self._routes_before = result.get("routes") or self._routes_before
         return Observation(**envelope.unseal(result["sealed"], key))
 

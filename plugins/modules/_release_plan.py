@@ -46,6 +46,8 @@ work:
   type: dict
 """
 
+from contextlib import suppress
+from dataclasses import asdict
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -58,6 +60,7 @@ from ..module_utils.engine.transient import retried
 from ..module_utils.model.codec import encode
 from ..module_utils.release.manager_calls import ObserveCall, StageCall
 from ..module_utils.stackfile.compose_values import ComposeError
+from ..module_utils.volumes.container_writes import SCAN_SECONDS, ScanError, Scanner
 
 STEPS = ["release", "lint", "evaluate", "render", "inspected", "objects", "files", "ended"]
 
@@ -71,8 +74,16 @@ def run(module: AnsibleModule, call: dict[str, Any]) -> dict[str, Any]:
     docker = module.get_bin_path("docker", required=True) if observe.tool_calls else ""
     # The routes come first, so that a slow page does not age the observation.
     routes = request_before(engine, call["stack"]) if call.get("routes") else []
+    scan = rescan(engine, call["stack"]) if call.get("scan") else {}
     sealed = envelope.seal(vars(observe.run(engine, Tools(engine, docker))), call["key"])
-    return {"changed": False, "sealed": sealed, "routes": list(map(encode, routes))}
+    return {"changed": False, "sealed": sealed, "routes": list(map(encode, routes)), **scan}
+
+
+def rescan(engine: Engine, stack: str) -> dict[str, Any]:
+    """Find what this node's tasks have written by the end of the build; else preflight's holds."""
+    with suppress(ScanError):
+        return {"writes": list(map(asdict, Scanner.of(engine).tasks(SCAN_SECONDS, [stack])))}
+    return {}
 
 
 def main() -> None:

@@ -207,10 +207,10 @@ RULES: dict[str, Rule] = {
     ),
     "bind-missing": _error("a path of the host that an eligible node does not have"),
     "bind-host": _guess("offline with `dialect: compose`, a path that the nodes must have"),
-    "container-database": _warning(
+    "container-database": _guard(
         "a database outside the volumes of a task that the command would replace"
     ),
-    "container-data": _guess("other data outside the volumes of such a task"),
+    "container-data": _guard("other data outside the volumes of such a task, or a failed scan"),
     "bind-moves": _warning("a folder of the host, for a service that can run on several nodes"),
     "socket-worker": _warning("the engine's socket in a task that may run on a worker"),
     # Placement

@@ -71,7 +71,7 @@ def _block(keys: Sequence[str], value: object, column: int, newline: str) -> str
     return f"{newline.join(lines)} {json.dumps(value, ensure_ascii=False)}"
 
 
-def with_entry(text: str, path: Sequence[str], value: list[Any] | dict[str, Any]) -> str:
+def with_entry(text: str, path: Sequence[str], value: list[Any] | dict[str, Any] | str) -> str:
     """Return the text with a value at a path of keys. A list there gets the value's entry."""
     newline = "\r\n" if "\r\n" in text else "\n"
     node: Any = yaml.compose(text)

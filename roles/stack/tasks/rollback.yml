@@ -3,6 +3,13 @@
 # deployed whole; what it used is kept until a release converges.
 - name: Rollback | To the last good release
   block:
+    - name: Rollback | Save a copy of what the new tasks wrote outside their volumes
+      monsterstack.swarm._container_save:
+        stack: "{{ stack_plan.work.stack }}"
+        services: "{{ stack_plan.plan | dict2items | rejectattr('value.action', 'equalto', 'unchanged') | map(attribute='key') }}"
+      loop: "{{ stack_plan.request.config.nodes.values() | list }}"
+      delegate_to: "{{ item }}"
+
     # A rollback has no start order, and a writer may exit without its database.
     - name: Rollback | Start the database that the bad release was to replace
       ansible.builtin.include_tasks: start.yml

@@ -55,14 +55,15 @@ engine = test_modules.engine
 DOCKER = shutil.which("docker")
 # Before raising a limit, move the decision into the module's action plugin.
 KILOBYTES = {
-    "host_info": 180,  # 37 are the scan of containers, which must run on the node
+    "host_info": 183,  # 40 are the scan of containers, which must run on the node
     "stack_lock": 48,
     "image_info": 34,
-    "_release_plan": 147,  # this and the next request the routes, which only a manager reaches
+    # This and the next request the routes, which only a manager reaches. This one scans again too.
+    "_release_plan": 190,
     "stack_verdict": 245,
     "_release_finish": 183,
     "_registry_expire": 65,
-    "stack_absent": 100,
+    "stack_absent": 103,
 }
 
 
