@@ -8,11 +8,6 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   tasks:
-    - name: Protect the data outside volumes
-      monsterstack.swarm._container_data:
-        nodes: "{{ groups['wants_turn'] }}"
-      run_once: true
-
     - name: Order the nodes
       ansible.builtin.include_role:
         name: monsterstack.swarm.survey
@@ -32,6 +27,9 @@
     # The next node's probe comes through this one, so without a smoke test the probe's own page has to respond first.
     __checks: "{{ __inputs.smoke[:1] or ([{'name': 'the probe', 'path': '/'} | combine(__inputs.probe)] if __inputs.probe is not none else []) }}"
     __has_page: "{{ hostvars[__through].survey_host.stacks[__stack] is defined and __stack not in __cluster.stopped }}"
+  pre_tasks:
+    - name: Save a copy of the data outside volumes
+      monsterstack.swarm._container_save:
   roles:
     - role: monsterstack.swarm.node_turn
       # maintenance.yml alone takes the word `do`; site.yml comes here with engines that get new settings.

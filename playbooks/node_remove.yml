@@ -21,10 +21,11 @@
       %}{{ __run.named_nodes | join(', ') }}{% endfor %}"
     __alive: "{{ survey_plan.remove | selectattr('alive') }}"
   pre_tasks:
-    - name: Protect the data outside volumes
-      monsterstack.swarm._container_data:
-        nodes: "{{ __run.named_nodes }}"
-        accepted: "{{ data | default('') == 'lost' }}"
+    - name: Save a copy of the data outside volumes
+      monsterstack.swarm._container_save:
+        leaves: true
+      loop: "{{ __alive | map(attribute='name') | select('in', __present) }}"
+      delegate_to: "{{ item }}"
   roles:
     - role: monsterstack.swarm.guard
       guard_cluster: true

@@ -30,12 +30,6 @@
         survivor: "{{ survivor | default('') }}"
       register: __recovery
 
-    # Without a quorum nothing can move this data, so it must not stop the recovery.
-    - name: Warn of the data outside volumes
-      monsterstack.swarm._container_data:
-        nodes: "{{ ([__recovery.survivor] if __recovery.force else []) + __recovery.rejoin }}"
-        accepted: true
-
 - name: Rebuild the cluster from the surviving manager
   # Nobody in a dry run: the plan has said it all.
   hosts: "{{ 'all:!all' if ansible_check_mode else (hostvars.localhost.__recovery | default({})).answering | default(['all:!all']) }}"
@@ -43,6 +37,12 @@
   gather_facts: false
   any_errors_fatal: true
   vars_files: [vars/common.yml]
+  pre_tasks:
+    - name: Save a copy of the data outside volumes
+      monsterstack.swarm._container_save:
+      vars:
+        __plan: "{{ hostvars.localhost.__recovery }}"
+      when: inventory_hostname in __plan.rejoin or (__plan.force and inventory_hostname == __plan.survivor)
   roles:
     - role: monsterstack.swarm.recovery
       recovery_manager: "{{ hostvars.localhost.__recovery.survivor }}"

@@ -19,6 +19,14 @@
         stack: "{{ __stack }}"
         services: "{{ [service] if service is defined else omit }}"
         jobs: "{{ service is defined }}"
+      register: __protected
+
+    - name: Save a copy of the data
+      monsterstack.swarm._container_save:
+        tasks: "{{ item.tasks }}"
+      loop: "{{ __protected.to_save | default([]) }}"
+      loop_control: {label: "{{ item.node }}"}
+      delegate_to: "{{ item.node }}"
 
     - name: Announce the downtime
       monsterstack.swarm._downtime:

@@ -92,3 +92,5 @@
 
 - name: Apply the inventory
   ansible.builtin.import_playbook: site.yml
+  vars:
+    __restores: true

@@ -66,8 +66,18 @@
           purge_labels: "{{ swarm_purge_labels | default(false) | bool }}"
           protected: "{{ survey_plan.data_labels | default([]) }}"
           managers: "{{ __managers }}"
+      register: __protected
       run_once: true
       when: survey_plan.exists
+      tags: [swarm]
+
+    - name: Save a copy of the data
+      monsterstack.swarm._container_save:
+        tasks: "{{ item.tasks }}"
+      loop: "{{ __protected.to_save | default([]) }}"
+      loop_control: {label: "{{ item.node }}"}
+      delegate_to: "{{ item.node }}"
+      run_once: true
       tags: [swarm]
 
     # First, so that an interrupted run leaves no credentials that name a cluster that is gone.

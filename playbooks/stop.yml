@@ -18,6 +18,15 @@
         stack: "{{ __stack }}"
         services: "{{ __run.services or omit }}"
         jobs: false
+      register: __protected
+
+    - name: Save a copy of the data
+      monsterstack.swarm._container_save:
+        tasks: "{{ item.tasks }}"
+        required: true  # stopping deletes the containers
+      loop: "{{ __protected.to_save | default([]) }}"
+      loop_control: {label: "{{ item.node }}"}
+      delegate_to: "{{ item.node }}"
   roles:
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"

@@ -24,7 +24,16 @@
     - name: Protect the data outside volumes
       monsterstack.swarm._container_data:
         stack: "{{ omit if swarm | default(false) | bool else __stack }}"
-        accepted: "{{ volumes | default(false) | bool }}"
+        mode: "{{ 'delete' if volumes | default(false) | bool else 'remove' }}"
+      register: __protected
+
+    - name: Save a copy of the data
+      monsterstack.swarm._container_save:
+        tasks: "{{ item.tasks }}"
+        required: true
+      loop: "{{ __protected.to_save | default([]) }}"
+      loop_control: {label: "{{ item.node }}"}
+      delegate_to: "{{ item.node }}"
   roles:
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"

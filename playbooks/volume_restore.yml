@@ -89,6 +89,8 @@
 
         - name: Stop the services and exchange the data
           ansible.builtin.import_tasks: tasks/volumes_replace.yml
+          vars:
+            __restores: true
       always:
         - name: Remove the scratch volumes
           monsterstack.swarm._volume_restore:

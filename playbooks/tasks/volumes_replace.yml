@@ -3,6 +3,15 @@
 - name: Protect the data outside volumes
   monsterstack.swarm._container_data:
     services: "{{ __plan.stop }}"
+  register: __protected
+  run_once: true
+
+- name: Save a copy of the data
+  monsterstack.swarm._container_save:
+    tasks: "{{ item.tasks }}"
+  loop: "{{ __protected.to_save | default([]) }}"
+  loop_control: {label: "{{ item.node }}"}
+  delegate_to: "{{ item.node }}"
   run_once: true
 
 - name: Send the tar files to their nodes

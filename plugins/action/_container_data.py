@@ -9,9 +9,10 @@ from typing import Any
 
 from ..module_utils.lint.container_data import Task, services_of
 from ..module_utils.model import nodes
+from ..module_utils.model.api import Api
 from ..module_utils.release.replaced_tasks import by_node_change
 from ..module_utils.stackfile import objects
-from ..plugin_utils.preflight.container_data import ContainerData
+from ..plugin_utils.preflight.container_data import TO_SAVE, ContainerData, Mode
 from ..plugin_utils.runtime.controller_action import ControllerAction
 
 NAMES: dict[str, Any] = {"type": "list", "elements": "str"}
@@ -23,7 +24,7 @@ SPEC: dict[str, Any] = {
     "node_changes": {"type": "dict"},
     "jobs": {"type": "bool", "default": True},
     "copied": {"type": "dict", "default": {}},
-    "accepted": {"type": "bool", "default": False},
+    "mode": {"type": "str", "choices": [mode.value for mode in Mode], "default": "reject"},
 }
 
 
@@ -39,7 +40,12 @@ class ActionModule(ControllerAction):
             for task in data.tasks
             if is_selected(task, args, data.facts)
         ]
-        return {"changed": False, **data.protect(tasks, args["accepted"])}
+        changes = args["node_changes"]
+        drained = [task for task in tasks if changes and _is_drained(task, changes, data.facts)]
+        result = data.protect([task for task in tasks if task not in drained], Mode(args["mode"]))
+        if not result.get("failed"):
+            result[TO_SAVE] += data.protect(drained, Mode.SAVE)[TO_SAVE]
+        return {"changed": False, **result}
 
 
 def is_selected(task: Task, args: Mapping[str, Any], facts: Mapping[str, Any]) -> bool:
@@ -56,16 +62,30 @@ def is_selected(task: Task, args: Mapping[str, Any], facts: Mapping[str, Any]) -
     )
 
 
-def _is_evicted(task: Task, changes: Mapping[str, Any], facts: Mapping[str, Any]) -> bool:
-    own = facts[task.node]["swarm"]["node_id"]
+def _listed_node(task: Task, facts: Mapping[str, Any]) -> Api | None:
+    """Return the task's node as a manager lists it; None if the run has not reached the node."""
+    own = facts.get(task.node, {}).get("swarm", {}).get("node_id")
     listed = (node for info in facts.values() for node in info.get("swarm", {}).get("nodes") or ())
-    before = next((node for node in listed if node["id"] == own), None)
-    if not before:
-        return False
-    spec = {"Labels": before["labels"], "Availability": before["availability"]}
+    return next((node for node in listed if node["id"] == own), None)
+
+
+def _new_spec(node: Api, changes: Mapping[str, Any]) -> Api:
+    spec = {"Labels": node["labels"], "Availability": node["availability"]}
     for wanted in map(nodes.read_desired, changes["specs"]):
-        if wanted.node_id == own or (not wanted.node_id and wanted.hostname == before["hostname"]):
+        is_same_host = not wanted.node_id and wanted.hostname == node["hostname"]
+        if wanted.node_id == node["id"] or is_same_host:
             spec = nodes.wanted_spec(spec, wanted, changes["purge_labels"], changes["protected"])
+    return spec
+
+
+def _is_drained(task: Task, changes: Mapping[str, Any], facts: Mapping[str, Any]) -> bool:
+    node = _listed_node(task, facts)
+    return node is not None and _new_spec(node, changes)["Availability"] == "drain"
+
+
+def _is_evicted(task: Task, changes: Mapping[str, Any], facts: Mapping[str, Any]) -> bool:
+    if not (node := _listed_node(task, facts)):
+        return False
     role = "manager" if task.node in changes["managers"] else "worker"
     constraints = services_of(facts, task.stack).get(task.service, {}).get("constraints", ())
-    return by_node_change(before, spec, role, constraints)
+    return by_node_change(node, _new_spec(node, changes), role, constraints)

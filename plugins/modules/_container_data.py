@@ -8,8 +8,8 @@ DOCUMENTATION = r"""
 module: _container_data
 short_description: "[PRIVATE] Protect the data in the containers of tasks that are about to end"
 description:
-  - Fails, asks or warns, as the key C(lint) of each task's stack says. The options select the
-    tasks, and a task must meet all that are given.
+  - Fails, or returns the tasks whose data must be saved first. The options select the tasks, and
+    a task must meet all that are given.
   - Runs on the controller, and reads the nodes' facts from preflight.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private
@@ -42,10 +42,15 @@ options:
     description: The paths that the caller has copied, by the service's short name.
     type: dict
     default: {}
-  accepted:
-    description: The user has asked to delete data, so the task only warns.
-    type: bool
-    default: false
+  mode:
+    description:
+      - V(reject) fails for data, except for a database that may be a cache. That one is saved.
+      - V(save) never fails. V(remove) fails only for a task that was not scanned.
+      - V(delete) only warns, because the user has asked to delete data.
+      - The tasks of a node that O(node_changes) drain are always saved.
+    type: str
+    choices: [reject, save, remove, delete]
+    default: reject
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -54,6 +59,11 @@ RETURN = r"""
 container_data:
   description: The entries of result.json.
   returned: with findings
+  type: list
+  elements: dict
+to_save:
+  description: Each C(node) with the C(tasks) for M(monsterstack.swarm._container_save).
+  returned: success
   type: list
   elements: dict
 """

@@ -359,6 +359,17 @@ container_writes:
   type: list
   elements: dict
   version_added: 1.2.0
+running_tasks:
+  description: The running tasks on ready nodes, with C(id), C(node_id), C(stack) and C(service).
+  returned: on a manager with O(services), if there are any
+  type: list
+  elements: dict
+  version_added: 2.0.0
+scan_failure:
+  description: Why O(scan_within) could not list the tasks.
+  returned: if it could not
+  type: str
+  version_added: 2.0.0
 protections:
   description: The C(value) of each protective setting that is in force, and C(since) when.
   returned: always
@@ -477,7 +488,7 @@ from ..module_utils.hosts.system import free_bytes, read
 from ..module_utils.model.ports import FIREWALL_TABLE
 from ..module_utils.preflight.engine_facts import read_engine, wait_for_membership
 from ..module_utils.protections import node as protections
-from ..module_utils.volumes.container_writes import Scanner
+from ..module_utils.volumes.container_writes import ScanError, Scanner
 
 # By package manager: cloud-init ships the templates of all families, and uses one.
 HOSTS_TEMPLATES = {
@@ -634,7 +645,10 @@ def container_writes(params: dict[str, Any]) -> dict[str, Any]:
         return {}
     engine = Engine(params["docker_host"], timeout=10, within=seconds + 20)
     scanner = Scanner.of(engine)
-    found = scanner.tasks(seconds, params["scan_stacks"])
+    try:
+        found = scanner.tasks(seconds, params["scan_stacks"])
+    except ScanError as error:
+        return {"scan_failure": str(error)}
     found += scanner.ended(seconds / 2) if params["scan_ended"] else []
     return {"container_writes": list(map(asdict, found))} if found else {}
 

@@ -155,6 +155,7 @@ from ..module_utils.records import stored
 from ..module_utils.registry.storage import named_images
 from ..module_utils.release import move_record
 from ..module_utils.stackfile import mounts
+from ..module_utils.volumes import saved_copies
 
 PAUSE = 0.25  # seconds between two attempts
 # The engine responds with these HTTP statuses while an object is in use.
@@ -348,7 +349,8 @@ def remove_volumes(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     every = [volume["Name"] for volume in engine.get("/volumes").get("Volumes") or []]
     names = [
         volume["Name"]
-        for volume in (engine.get("/volumes", filters=stack_filter(stack)).get("Volumes") or [])
+        for filters in (stack_filter(stack), {"label": [f"{saved_copies.LABEL}={stack}"]})
+        for volume in (engine.get("/volumes", filters=filters).get("Volumes") or [])
     ]
     # The volumes of earlier stacks and of the registry are listed too, as nothing else shows them.
     kept = [name for name in named_volumes(every) if keep or name not in names]

@@ -44,6 +44,7 @@ services:
         limits: {cpus: "1.0", memory: 256M, pids: 500}
       labels:
         monsterstack.swarm.deferred: cap_drop cap_add deploy.resources.limits.cpus deploy.resources.limits.pids
+        monsterstack.swarm.disposable: /app  # the agent makes a new certificate there after each start
         monsterstack.swarm.audit.4.1: runs as root -- Portainer's agent needs root to open Docker's socket
         monsterstack.swarm.audit.4.6: has no health check -- Portainer's agents find each other by DNS, which lists only healthy tasks
         monsterstack.swarm.audit.5.4: >-

@@ -9,28 +9,40 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..model.api import Api
-from ..model.findings import Finding, Level, notice, warning
+from ..model.check_names import VARIABLE
+from ..model.findings import Finding, Level, error
 from ..volumes.container_data import (
+    DATA_RULE,
     DATABASE_RULE,
+    DISPOSABLE,
     TaskWrites,
     Written,
     disposable_paths,
-    is_under,
+    keep_command,
     problem,
     remedy,
 )
+from ..volumes.container_writes import STACK
 from . import runner
 
-FACT = "container_writes"  # of host_info
+# These are facts of host_info. Only a manager has the last one.
+FACT, FAILURE_FACT, RUNNING_FACT = "container_writes", "scan_failure", "running_tasks"
+RULES = (DATABASE_RULE, DATA_RULE)
 LOST_NOW = "which this command would delete with the task"
+UNREACHED = "the node is unreachable, or is not in the inventory"
+MOST_NAMED = 6
 
 
 @dataclass(frozen=True)
 class Task:
-    """A scanned task. `node` is its host in the inventory, and `service` its short name."""
+    """A scanned task. `node` is its host in the inventory, and `service` its short name.
+
+    `excused` has the paths and patterns that were taken out of `writes`.
+    """
 
     node: str
     writes: TaskWrites
+    excused: tuple[str, ...] = ()
 
     @property
     def stack(self) -> str:
@@ -38,12 +50,11 @@ class Task:
 
     @property
     def service(self) -> str:
-        return self.writes.service.removeprefix(f"{self.stack}_")
+        return self.writes.short_service
 
     def without(self, paths: Sequence[str]) -> Task:
         """Return the task without the data at or below these paths or patterns."""
-        kept = tuple(one for one in self.writes.written if not is_under(one.path, paths))
-        return replace(self, writes=replace(self.writes, written=kept))
+        return Task(self.node, self.writes.without(paths), (*self.excused, *paths))
 
 
 @dataclass(frozen=True)
@@ -56,7 +67,7 @@ class Loss:
 
     @property
     def needs_consent(self) -> bool:
-        return self.finding.rule == DATABASE_RULE
+        return self.finding.level == Level.ERROR
 
     def to_json(self) -> dict[str, Any]:
         """Return the entry of result.json."""
@@ -75,23 +86,66 @@ class Loss:
         }
 
 
+def running_tasks(services: Iterable[Api], tasks: Iterable[Api], nodes: Iterable[Api]) -> list[Api]:
+    """Return the fact RUNNING_FACT. Swarm replaces the tasks of a node that is down by itself."""
+    specs = {service["ID"]: service["Spec"] for service in services}
+    ready = {node["ID"] for node in nodes if node["Status"]["State"] == "ready"}
+    return [
+        {
+            "id": task["ID"],
+            "node_id": task["NodeID"],
+            "stack": (spec.get("Labels") or {}).get(STACK, ""),
+            "service": spec["Name"],
+            "read_only": bool(task.get("Spec", {}).get("ContainerSpec", {}).get("ReadOnly")),
+        }
+        for task in tasks
+        if task["DesiredState"] == task["Status"]["State"] == "running"
+        and task.get("NodeID") in ready
+        and (spec := specs.get(task["ServiceID"]))
+    ]
+
+
+def stacks_of(facts: Mapping[str, Api]) -> Api:
+    """Return what the first responding manager knows of the stacks."""
+    return next((one["stacks"] for one in facts.values() if one.get("stacks")), {})
+
+
 def services_of(facts: Mapping[str, Api], stack: str) -> Api:
-    """Return what the first responding manager knows of a stack's services, by short name."""
-    stacks: Api = next((one["stacks"] for one in facts.values() if one.get("stacks")), {})
-    return dict(stacks.get(stack, {}).get("services", {}))
+    """Return a stack's services by short name."""
+    return dict(stacks_of(facts).get(stack, {}).get("services", {}))
 
 
 def scanned(facts: Mapping[str, Api]) -> list[Task]:
-    """Return the tasks in host_info's results by host. Only managers see `deploy.labels`."""
-    tasks = (
+    """Return the tasks with data or without a finished scan, in host_info's results by host."""
+    tasks = [
         Task(node, TaskWrites.from_json(one))
         for node, info in facts.items()
         for one in info.get(FACT) or ()
-    )
+    ]
+    # Only managers see `deploy.labels`.
     return [
         one.without(services_of(facts, one.stack).get(one.service, {}).get("disposable", ()))
-        for one in tasks
+        for one in (*tasks, *_unscanned(facts))
     ]
+
+
+def _unscanned(facts: Mapping[str, Api]) -> list[Task]:
+    """Return the tasks that can write files, and that run on a node without a scan."""
+    manager = next((info for info in facts.values() if RUNNING_FACT in info), {})
+    hosts = {info["swarm"].get("node_id"): host for host, info in facts.items() if "swarm" in info}
+    names = {node["id"]: node["hostname"] for node in manager.get("swarm", {}).get("nodes") or ()}
+    tasks = []
+    for running in manager.get(RUNNING_FACT, ()):
+        node_id, stack = running["node_id"], running["stack"]
+        failure = facts[hosts[node_id]].get(FAILURE_FACT) if node_id in hosts else UNREACHED
+        if not failure:
+            continue
+        writes = TaskWrites(stack, running["service"], running["id"], 0, "", True, (), False)
+        anonymous = (info.get("unnamed_volumes", {}).get(stack, ()) for info in facts.values())
+        if not running["read_only"] or any(writes.short_service in seen for seen in anonymous):
+            node = hosts.get(node_id) or names.get(node_id, node_id)
+            tasks.append(Task(node, replace(writes, failure=failure)))
+    return tasks
 
 
 def declared(labels: Iterable[Mapping[str, str]]) -> list[str]:
@@ -99,34 +153,78 @@ def declared(labels: Iterable[Mapping[str, str]]) -> list[str]:
     return [path for one in labels for path in disposable_paths(one)]
 
 
+def _judged(finding: Finding, wishes: Api, skip: Collection[str]) -> list[Finding]:
+    """Return the finding at the level that `lint` and `skip_checks` give, or nothing."""
+    judged = runner.judge([finding], wishes, skip=skip)
+    return [entry for entry in judged if entry.rule == finding.rule]
+
+
 def losses(task: Task, wishes: Api, skip: Collection[str], fate: str = LOST_NOW) -> list[Loss]:
-    """Return a task's findings at the levels that its stack's `lint` and `skip_checks` give.
-
-    `force` does not lower them: it is typed for other checks, and must not delete data too.
-    """
-    found = []
-    for one in task.writes.written:
-        text = problem(task.writes, one, f" on {task.node}", fate)
-        advice = remedy(task.writes, one, as_playbook=True)
-        given = warning(f"service {task.writes.service}", text, advice, one.rule)
-        judged = runner.judge([given], wishes, skip=skip)
-        found += [Loss(task, one, finding) for finding in judged if finding.rule == one.rule]
-    # The application has lost the data of an ended task already, so that stops nothing.
-    return found if task.writes.running else list(map(accepted, found))
+    """Return a task's findings, which are errors unless the stack or the run excuses them."""
+    result = []
+    for written in task.writes.written:
+        text = problem(task.writes, written, f" on {task.node}", fate)
+        advice = remedy(task.writes, written, as_playbook=True)
+        given = error(f"service {task.writes.service}", text, advice, written.rule)
+        for finding in _judged(given, wishes, skip):
+            # The application has lost the data of an ended task already, so that stops nothing.
+            is_certain = task.writes.running and not written.is_guess
+            result.append(Loss(task, written, finding if is_certain else as_warning(finding)))
+    return result
 
 
-def unfinished(tasks: Iterable[Task]) -> list[Finding]:
-    """Return a notice for each task whose scan has reached a limit before it found anything."""
-    return [
-        notice(
-            f"service {one.writes.service}",
-            f"the files that its task on {one.node} wrote were checked only in part",
+def unfinished(
+    tasks: Iterable[Task], wishes: Api | None = None, skip: Collection[str] = ()
+) -> list[Finding]:
+    """Return an error for each task whose scan has failed, or has ended without a result."""
+    findings = []
+    for task in (task for task in tasks if task.writes.is_unknown):
+        cause = task.writes.failure or "the scan reached its limit"
+        text = f"its task on {task.node} was not checked for data outside its volumes: {cause}"
+        advice = (
+            "Fix that, and repeat the command. To replace the task unchecked, add "
+            f"-e {VARIABLE}={DATA_RULE}"
         )
-        for one in tasks
-        if not (one.writes.complete or one.writes.written)
+        given = error(f"service {task.writes.service}", text, advice, DATA_RULE)
+        findings += _judged(given, wishes or {}, skip)
+    return findings
+
+
+def as_warning(finding: Finding) -> Finding:
+    return replace(finding, level=Level.WARNING)
+
+
+def problems(found: Sequence[Loss]) -> list[str]:
+    """Return a line without a remedy for each of the first losses, databases first."""
+    ordered = sorted(found, key=lambda loss: not loss.written.database)
+    lines = [replace(loss.finding, remedy="").with_rule() for loss in ordered[:MOST_NAMED]]
+    if len(found) > MOST_NAMED:
+        lines.append(f"result.json has {len(found) - MOST_NAMED} more under container_data.")
+    return lines
+
+
+def paths_by_service(found: Iterable[Loss]) -> dict[tuple[str, str], list[str]]:
+    """Return the values for the label DISPOSABLE, by stack and service."""
+    paths: dict[tuple[str, str], set[str]] = {}
+    for loss in found:
+        # A comma separates the label's paths, and `?` matches any character.
+        pattern = loss.written.path.replace(",", "?")
+        paths.setdefault((loss.task.stack, loss.task.service), set()).add(pattern)
+    return {service: sorted(patterns) for service, patterns in paths.items()}
+
+
+def remedies(found: Sequence[Loss]) -> list[str]:
+    """Return the last lines of a rejection: how to lose the data, and how to keep it."""
+    paths = paths_by_service(found)
+    lines = [
+        f"If {service} can do without it, deploy this under its 'labels': "
+        f"{DISPOSABLE}: {','.join(patterns)}"
+        for (_stack, service), patterns in paths.items()
     ]
-
-
-def accepted(loss: Loss) -> Loss:
-    """Return the loss as a warning."""
-    return replace(loss, finding=replace(loss.finding, level=Level.WARNING))
+    rules = ",".join(sorted({loss.finding.rule for loss in found}))
+    lines.append(f"To delete it once, add -e {VARIABLE}={rules}")
+    for stack in dict.fromkeys(stack for stack, _service in paths if stack):
+        services = [service for owner, service in paths if owner == stack]
+        command = keep_command(stack, services[0] if len(services) == 1 else "")
+        lines.append(f"No task was replaced. To keep the data, run: {command}")
+    return lines

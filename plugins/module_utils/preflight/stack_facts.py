@@ -15,6 +15,7 @@ from ..edge.state import EdgeState
 from ..engine import host, lock, owners, recovery_record
 from ..engine.client import Engine, stack_filter
 from ..images import standby
+from ..lint.container_data import RUNNING_FACT, running_tasks
 from ..lint.waiting import service_facts
 from ..model import run_labels
 from ..model.api import Api
@@ -43,7 +44,9 @@ def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
     pages = move_record.stacks_with_page(services)
     protections = read_protections(services, secrets)
     points = [asdict(one) for one in single_points.find(services, tasks, nodes)]
+    running = running_tasks(services, tasks, nodes)
     return {
+        **({RUNNING_FACT: running} if running else {}),
         **({"single_points": points} if points else {}),
         **({"stack_protections": protections} if protections else {}),
         **({"move_pages": pages} if pages else {}),

@@ -81,6 +81,7 @@ class RunResult:
     routes: list[dict[str, Any]] | None = None
     # The data outside volumes that the run would have deleted, or has.
     container_data: list[dict[str, Any]] = field(default_factory=list)
+    saved_copies: list[dict[str, Any]] = field(default_factory=list)
     # The databases that were copied into the stack postgres and compared.
     database_copies: list[dict[str, Any]] = field(default_factory=list)
     # What recover.yml has restored, and the stacks that still wait for their projects.
@@ -93,6 +94,9 @@ class RunResult:
     ) -> None:
         """Collect a task's result. `module` is the last part of the module's name."""
         self.container_data += map(dict, answer.get("container_data", ()))
+        if module == "_container_save":
+            for item in answer.get("results", [answer]):
+                self.saved_copies += map(dict, item.get("saved_copies", ()))
         if module == "_release_plan" and "work" in answer:
             plan = answer["work"]
             self._places.pop(plan["stack"], None)
@@ -137,6 +141,7 @@ class RunResult:
             "releases": [asdict(release) for release in self.releases],
             "probes": [asdict(probe) for probe in self.probes],
             **({"container_data": self.container_data} if self.container_data else {}),
+            **({"saved_copies": self.saved_copies} if self.saved_copies else {}),
             **({"database_copies": self.database_copies} if self.database_copies else {}),
             **({} if self.drift is None else {"drift": self.drift}),
             **({} if self.routes is None else {"routes": self.routes}),

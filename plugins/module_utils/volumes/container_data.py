@@ -5,9 +5,8 @@
 from __future__ import annotations
 
 import posixpath
-import shlex
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from typing import Any
 
@@ -22,7 +21,8 @@ class Written:
     """A database or a folder of other data. `database` is the kind, such as SQLite, or empty.
 
     `path` is a file if the data is one file. `folder` is where a volume would keep it, and
-    `among_sources` is whether that volume would hide files of the image.
+    `among_sources` is whether that volume would hide files of the image. A folder that the scan
+    did not reach has no `files`. With `is_guess`, it is a database that may well be a cache.
     """
 
     path: str
@@ -31,6 +31,7 @@ class Written:
     size: int
     database: str = ""
     among_sources: bool = False
+    is_guess: bool = False
 
     @property
     def rule(self) -> str:
@@ -41,7 +42,8 @@ class Written:
 class TaskWrites:
     """One container's data. `service` has its stack's prefix, and `slot` is 0 in global mode.
 
-    Unless it is `complete`, the scan reached a limit, and the numbers are lower bounds.
+    Unless it is `complete`, the scan reached a limit, and the numbers are lower bounds. With a
+    `failure`, the container may have further data anywhere.
     """
 
     stack: str
@@ -52,6 +54,25 @@ class TaskWrites:
     running: bool
     written: tuple[Written, ...] = ()
     complete: bool = True
+    failure: str = ""
+
+    @property
+    def short_service(self) -> str:
+        return self.service.removeprefix(f"{self.stack}_")
+
+    @property
+    def is_unknown(self) -> bool:
+        """Whether the container may have data that `written` does not name."""
+        return bool(self.failure) or not (self.complete or self.written)
+
+    def without(self, patterns: Sequence[str]) -> TaskWrites:
+        """Return the task without the data at or below these paths or patterns."""
+        if is_under("/", patterns):
+            return replace(self, written=(), complete=True, failure="")
+        kept = tuple(entry for entry in self.written if not is_under(entry.path, patterns))
+        # `written` has each folder that the scan did not finish.
+        is_settled = bool(self.written) and not kept
+        return replace(self, written=kept, complete=self.complete or is_settled)
 
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> TaskWrites:
@@ -82,6 +103,8 @@ def describe(found: Written, complete: bool = True) -> str:
     amount = f"{size:.0f} {unit}" if unit == "bytes" else f"{size:.1f} {unit}"
     if found.database:
         return f"the {found.database} database {found.path} ({amount})"
+    if not found.files:
+        return f"whatever is in {found.path}, where the scan reached its limit"
     least = "" if complete else "at least "
     if found.path != found.folder:
         return f"{least}1 file ({amount}), {found.path}"
@@ -96,16 +119,18 @@ def problem(task: TaskWrites, found: Written, place: str = "", fate: str = LOST_
     )
 
 
+def keep_command(stack: str, service: str = "", as_playbook: bool = True) -> str:
+    """Return the command that moves the data of a stack, or of one service, into volumes."""
+    if as_playbook:
+        command = f"ansible-playbook playbooks/volume_keep.yml -e stack={stack}"
+        return f"{command} -e service={service}" if service else command
+    command = f"monsterstack volume keep --stack {stack}"
+    return f"{command} --service {service}" if service else command
+
+
 def remedy(task: TaskWrites, found: Written, as_playbook: bool = False) -> str:
     """Return how to declare the data disposable, and how to keep it."""
-    service = task.service.removeprefix(f"{task.stack}_")
-    path = shlex.quote(found.path if found.among_sources else found.folder)
-    command = f"monsterstack volume keep --path {path} --service {service} --stack {task.stack}"
-    if as_playbook:
-        command = "ansible-playbook playbooks/volume_keep.yml"
-        command += f" -e stack={task.stack} -e service={service}"
-        # Ansible splits a value at its spaces. Without a path, the playbook keeps all findings.
-        command += f" -e path={path}" * path.startswith("/")
+    command = keep_command(task.stack, task.short_service, as_playbook)
     keep = f"run: {command}" if task.stack else "copy it into a volume."
     return (
         f"If it may be lost, add {found.path} to the label {DISPOSABLE} under the service's "

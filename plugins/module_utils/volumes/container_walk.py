@@ -13,7 +13,7 @@ import time
 from collections import deque
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache
 from typing import Any
 
@@ -36,17 +36,19 @@ FIRST_FILES = 16
 
 # Nothing below these folders is read.
 CACHES = re.compile(
-    r"(?i)(.*[._-])?caches?|__pycache__|node_modules|\.(next|npm|nuxt|pm2|pnpm-store|yarn)"
+    r"(?i)(.*[._-])?caches?|__pycache__|node_modules"
+    r"|\.(mongodb|next|npm|nuxt|pm2|pnpm-store|yarn)"
 )
 # Below these, only databases count. s6 and runit keep their state in `supervise`.
 TEMPORARY = re.compile(
-    r"(?i).*/(\.?te?mp|logs?|supervise|storage/framework|work/Catalina)"
-    r"|(/var)?/(run|lock)|/var/lib/(apt|dpkg|nginx|php/sessions?)"
+    r"(?i).*/(\.?te?mp|logs?|supervise|storage/framework|work/Catalina|flask_session)"
+    r"|(/var)?/(run|lock)|/var/lib/(apt|dpkg|logrotate|nginx|php\d*/sessions?)"
 )
 # LevelDB and RocksDB keep their newest data in a file such as 000003.log.
 THROWAWAY = re.compile(
     r"(?!0\d{5}\.log).*\.(py[co]|pid|lock|te?mp|swp|cache|log([.-][\d.-]+)?(\.gz)?)"
     r"|\.\w+_history|\.(viminfo|lesshst)|nohup\.out|celerybeat-schedule.*|.*-(shm|wal|journal)"
+    r"|\.wget-hsts|(sess_|ci_session)[\w,-]{22,}"
 )
 ASSETS = (".css", ".js")
 # These folders belong to the system even where an image leaves them empty.
@@ -84,7 +86,8 @@ class Walk:
         # The folders to read: temporary ones last, and the others by a rank that grows with their
         # depth and their elder siblings. So a wide tree of uploads does not hide its neighbour.
         self._folders: list[tuple[bool, int, str]] = []
-        self.entries, self.steps, self.complete = 0, 0, True
+        self.entries, self.steps = 0, 0
+        self.unread: set[str] = set()  # the folders that a limit has cut short
         self.lower_with = cache(self._lower_with)
         self.image_names = cache(self._image_names)
         self.folder_for = cache(self._folder_for)
@@ -107,7 +110,9 @@ class Walk:
                 self._inspect(folder, names[-1000:], False)
                 del names[-1000:]
                 rest += [(folder, names)] if names else []
-        self.complete = self.complete and not rest and all(one[0] for one in folders)
+        self.unread.update(folder for folder, _names in rest)
+        self.unread.update(folder for _is_temporary, _rank, folder in folders)
+        self.unread -= self.temporary
 
     def _has_time(self) -> bool:
         has_room = self.steps < MOST_ENTRIES and len(self.tallies) < MOST_FOLDERS
@@ -133,7 +138,7 @@ class Walk:
         except (FileNotFoundError, NotADirectoryError):
             return []
         except OSError:  # such as a path that is too long
-            self.complete = False
+            self.unread.add(folder)
             return []
         with entries:
             for number, entry in enumerate(entries, 1):
@@ -141,7 +146,7 @@ class Walk:
                 if number % 256 == 0 and (
                     self.entries > MOST_ENTRIES or time.monotonic() > self.end
                 ):
-                    self.complete = self.complete and folder in self.temporary
+                    self.unread.add(folder)
                     break
                 if entry.is_file(follow_symlinks=False):
                     names.append(entry.name)
@@ -155,7 +160,7 @@ class Walk:
         on_host, is_temporary = self._on_host(folder), folder in self.temporary
         for number, name in enumerate(names, 1):
             if not (number % 64 or self._has_time()):
-                self.complete = self.complete and is_temporary
+                self.unread.add(folder)
                 return
             self.steps += 1
             path, file = f"{folder}/{name}", f"{on_host}/{name}"
@@ -290,9 +295,8 @@ def findings(walk: Walk, certain: float, probable: float, is_cache: bool) -> lis
         # Only a guess says that somebody needs a database in a temporary folder, or the snapshot
         # that Redis writes into its image's volume by default.
         is_guess = folder in walk.temporary or (walk.top and one.kind == database_headers.SNAPSHOT)
-        found.append(
-            walk.written(path, walk.top or folder, files, size, "" if is_guess else one.kind)
-        )
+        database = walk.written(path, walk.top or folder, files, size, one.kind)
+        found.append(replace(database, database="", is_guess=True) if is_guess else database)
     groups: dict[str, dict[str, _Tally]] = {}
     end = probable - walk.started + 1
     for name, tally in tallies.items():
@@ -307,6 +311,13 @@ def findings(walk: Walk, certain: float, probable: float, is_cache: bool) -> lis
             path = posixpath.join(folder, members[folder.rstrip("/")].newest[1])
         found += [walk.written(path, folder, files, size)] if files else []
     return found
+
+
+def unread_folders(walk: Walk, known: Iterable[Written]) -> list[Written]:
+    """Return the folders that the walk did not finish, unless they are known to have data."""
+    folders = {walk.folder_for(folder) for folder in walk.unread}
+    folders -= {entry.path for entry in known}
+    return [walk.written(folder, folder, 0, 0) for folder in sorted(folders)]
 
 
 def _asset_build(tallies: Iterable[_Tally]) -> int:

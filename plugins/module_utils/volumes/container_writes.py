@@ -24,19 +24,24 @@ from .container_data import (
     TaskWrites,
     Written,
     disposable_paths,
-    is_under,
 )
 from .container_layers import START_SECONDS, Layers, seconds_of
-from .container_walk import GRACE_SECONDS, Walk, findings
+from .container_walk import GRACE_SECONDS, Walk, findings, unread_folders
 
 STACK, SERVICE = "com.docker.stack.namespace", "com.docker.swarm.service.name"
 TASK, TASK_NAME = "com.docker.swarm.task.id", "com.docker.swarm.task.name"
 
-MOST_FINDINGS = 12
+# A scan ends as soon as it has read everything, and the walk's limits usually come first.
+SCAN_SECONDS = 60
+MOST_FINDINGS = 500
 EVICTS = re.compile(r"maxmemory-policy[ =]+allkeys")
 
 # Returns the engine's parsed response to a GET request.
 Get = Callable[[str], Any]
+
+
+class ScanError(Exception):
+    """The engine did not list its containers."""
 
 
 def _trees(container: Mapping[str, Any]) -> list[tuple[Layers | None, str]]:
@@ -53,6 +58,18 @@ def _setup(container: Mapping[str, Any]) -> tuple[object, ...]:
     """Return what a release changes when it gives data another place."""
     mounts = sorted(one["Destination"] for one in container.get("Mounts") or ())
     return container.get("Image"), mounts, sorted(container["Config"].get("Env") or ())
+
+
+def _task_of(container: str, labels: Mapping[str, str], is_running: bool) -> TaskWrites:
+    slot = labels.get(TASK_NAME, "..").rsplit(".", 2)[-2]
+    return TaskWrites(
+        stack=labels.get(STACK, ""),
+        service=labels.get(SERVICE, ""),
+        task=labels.get(TASK, ""),
+        slot=int(slot) if slot.isdigit() else 0,
+        container=container,
+        running=is_running,
+    )
 
 
 class Scanner:
@@ -79,27 +96,44 @@ class Scanner:
         except Exception:
             return None
 
-    def tasks(self, seconds: float, stacks: Sequence[str] = ()) -> list[TaskWrites]:
-        """Return the running tasks that have data or an incomplete scan, of these stacks or all."""
-        end = time.monotonic() + seconds
-        listed = [
-            one["Id"]
-            for one in self._get("/containers/json") or ()
-            if TASK in (labels := one.get("Labels") or {})
+    def running(self, stacks: Sequence[str] = ()) -> list[TaskWrites]:
+        """Return the running tasks of these stacks or all, unscanned. Raises ScanError."""
+        try:
+            containers = self._request("/containers/json")
+        except Exception as error:  # the collection and the backup program have different clients
+            raise ScanError(str(error)) from error
+        return [
+            _task_of(container["Id"], labels, True)
+            for container in containers
+            if TASK in (labels := container.get("Labels") or {})
             and (not stacks or labels.get(STACK) in stacks)
         ]
+
+    def tasks(self, seconds: float, stacks: Sequence[str] = ()) -> list[TaskWrites]:
+        """Return the running tasks that have data or an incomplete scan. Raises ScanError."""
+        end = time.monotonic() + seconds
+        listed = [task.container for task in self.running(stacks)]
         found: dict[str, TaskWrites] = {}
         # Each container gets its share first, so that a large one cannot take the others' time.
         inspected = {name: one for name in listed if (one := self._get(f"/containers/{name}/json"))}
+        # A container that has just been removed cannot be inspected either.
+        still_running = self.running(stacks) if len(inspected) < len(listed) else []
+        uninspected = [
+            replace(task, complete=False, failure="the engine did not describe its container")
+            for task in still_running
+            if task.container in listed and task.container not in inspected
+        ]
         end = max(end, time.monotonic() + seconds / 2)
         share = seconds / (1 if len(inspected) == 1 else 4 * max(1, len(inspected)))
+        began = time.monotonic()
         for name, container in inspected.items():
             found[name] = self.container(container, share)
-        large = [name for name, one in found.items() if not one.complete]
+        is_late = time.monotonic() - began > share
+        large = [name for name, one in found.items() if is_late and not one.complete]
         for number, name in enumerate(large):
             if (left := (end - time.monotonic()) / (len(large) - number)) > share:
                 found[name] = self.container(inspected[name], left)
-        return [one for one in found.values() if one.written or not one.complete]
+        return [one for one in found.values() if one.written or not one.complete] + uninspected
 
     def ended(self, seconds: float) -> list[TaskWrites]:
         """Return the databases in tasks that a crash, a reboot or a restart has just replaced.
@@ -139,11 +173,12 @@ class Scanner:
         """
         labels, state = container["Config"].get("Labels") or {}, container["State"]
         end, found, complete = time.monotonic() + seconds, list[Written](), True
+        failure = ""
         is_cache = bool(EVICTS.search(" ".join(container.get("Args") or ())))
         trees, start_ended = _trees(container), cache(partial(self._start_ended, container))
         for number, (layers, top) in enumerate(trees):
             if not layers or not os.access(layers.upper, os.R_OK):
-                complete = False
+                failure = "its container's files cannot be read"
                 continue
             now = time.monotonic()
             walk = Walk(layers, top, container, now + (end - now) / (len(trees) - number))
@@ -156,25 +191,22 @@ class Scanner:
                     given = [walk.started + start_seconds] * 2
                     certain, probable = given if start_seconds else start_ended(walk.started)
                     found += findings(walk, certain, probable, is_cache)
-            except (OSError, RecursionError):  # a failing disk, or folders nested a thousandfold
-                walk.complete = False
-            complete = complete and walk.complete
-        if found and labels.get(SERVICE):
-            spec = (self._get(f"/services/{labels[SERVICE]}") or {}).get("Spec") or {}
-            disposable = disposable_paths(spec.get("Labels") or {})
-            found = [one for one in found if not is_under(one.path, disposable)]
+                found += unread_folders(walk, found)
+            except (OSError, RecursionError) as error:  # such as folders nested a thousandfold
+                failure = f"the scan failed ({error})"
+            complete = complete and not walk.unread
         found.sort(key=lambda one: (not one.database, -one.size, one.path))
-        slot = labels.get(TASK_NAME, "..").rsplit(".", 2)[-2]
-        return TaskWrites(
-            stack=labels.get(STACK, ""),
-            service=labels.get(SERVICE, ""),
-            task=labels.get(TASK, ""),
-            slot=int(slot) if slot.isdigit() else 0,
-            container=container["Id"],
-            running=bool(state.get("Running")),
-            written=tuple(map(_printable, _shortened(found)) if for_messages else found),
-            complete=complete,
+        task = _task_of(container["Id"], labels, bool(state.get("Running")))
+        task = replace(
+            task, written=tuple(found), complete=complete and not failure, failure=failure
         )
+        task = task.without(disposable_paths(labels))
+        if task.written and task.service:
+            spec = (self._get(f"/services/{task.service}") or {}).get("Spec") or {}
+            task = task.without(disposable_paths(spec.get("Labels") or {}))
+        if for_messages:
+            return replace(task, written=tuple(map(_printable, _shortened(task.written))))
+        return task
 
     def _start_ended(self, container: Mapping[str, Any], started: float) -> tuple[float, float]:
         """Return the times up to which databases, and other files, belong to the start."""

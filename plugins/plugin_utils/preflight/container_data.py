@@ -1,11 +1,13 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reject, ask or warn before a command deletes data that tasks wrote outside their volumes."""
+"""Reject a command that would delete data outside volumes, or choose the tasks to save first."""
 
 from __future__ import annotations
 
 import contextlib
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from enum import StrEnum
 from functools import cached_property
 from typing import Any
 
@@ -16,21 +18,31 @@ from ...module_utils.engine.client import Engine
 from ...module_utils.lint import container_data as checks
 from ...module_utils.lint.container_data import Loss, Task
 from ...module_utils.model.addresses import HOST_INFO
-from ...module_utils.model.check_names import VARIABLE
 from ...module_utils.model.findings import Finding, Level
+from ...module_utils.model.run import flag
 from ...module_utils.release import replaced_tasks
 from ...module_utils.release.comparison import Comparison
 from ...module_utils.stackfile import compose
 from ...module_utils.volumes.container_data import LOST_LATER
 from ..output import printing
 from ..output.advice import as_typed
-from ..output.questions import is_declined
 from ..stackfile.selection import DefinitionError, defined
 from .context import Context
-from .skip_checks import skip_checks
+from .skip_checks import RECOVERS, skip_checks
 
 RESULT = "container_data"  # the key of a task's result, and of result.json
+TO_SAVE = "to_save"  # the key of a task's result: each `node` with `tasks` for _container_save
+RESTORES = "__restores"  # restore.yml and volume_restore.yml set this variable
 COPIED = "stack_copied_paths"
+
+
+class Mode(StrEnum):
+    """What a command does about the data. REJECT saves a copy of what may be a cache."""
+
+    REJECT = "reject"
+    SAVE = "save"  # the command must go on
+    REMOVE = "remove"  # it saves a copy too, but rejects a task that was not scanned
+    DELETE = "delete"  # the user has asked to delete data
 
 
 class ContainerData:
@@ -45,6 +57,13 @@ class ContainerData:
         }
         self.tasks = checks.scanned(self.facts)
         self._wishes: dict[str, Mapping[str, Any]] = {}
+
+    def use_scan(self, node: str, writes: Sequence[Mapping[str, Any]]) -> None:
+        """Take a later scan of one stack on a node in place of preflight's."""
+        earlier = self.facts.get(node, {})
+        facts = {**earlier, checks.FACT: writes, checks.FAILURE_FACT: None}
+        self.facts[node] = facts
+        self.tasks = checks.scanned(self.facts)
 
     def replaced_by(
         self, stack: str, compared: Comparison, manager: Engine, moved: Sequence[str] = ()
@@ -72,40 +91,64 @@ class ContainerData:
         if wishes:
             self._wishes[stack] = wishes
 
+    def excused_rules(self, stack: str) -> list[str]:
+        """Return the rules about container data that a stack ignores, or that the run skips."""
+        excused = {*(self._rules_of(stack).get("ignore") or ()), *self._skipped}
+        return [rule for rule in checks.RULES if rule in excused]
+
     def diagnose(self) -> list[Finding]:
-        """Return the doctor's findings about all tasks."""
-        found = self._losses(self.tasks, LOST_LATER)
-        return [*(one.finding for one in found), *checks.unfinished(self.tasks)]
+        """Return the doctor's findings. Its other checks report the nodes without a scan."""
+        findings = [loss.finding for loss in self._losses(self.tasks, LOST_LATER)]
+        unknown = self._unfinished([task for task in self.tasks if task.writes.container])
+        return [*findings, *(replace(checks.as_warning(entry), remedy="") for entry in unknown)]
 
-    def protect(self, tasks: Sequence[Task], is_accepted: bool = False) -> dict[str, Any]:
-        """Report the data of tasks that are about to end. Return a task's result, or {}.
+    def blocking(self, tasks: Sequence[Task]) -> list[Loss]:
+        """Return the losses that reject a command, unless it restores or recovers."""
+        losses = [] if self._recovers else self._losses(tasks, checks.LOST_NOW)
+        return [loss for loss in losses if loss.needs_consent]
 
-        With `is_accepted`, the user has asked to delete data. A run reports each loss once.
-        """
-        action, display = self._action, self._action._display
+    def protect(self, tasks: Sequence[Task], mode: Mode = Mode.REJECT) -> dict[str, Any]:
+        """Return the result of a task that precedes the end of these tasks. It may be a failure."""
+        mode = Mode.SAVE if self._recovers else mode
+        losses, unknown = self._losses(tasks, checks.LOST_NOW), self._unfinished(tasks)
+        blocking = self.blocking(tasks) if mode is Mode.REJECT else []
+        must_know = mode in (Mode.REJECT, Mode.REMOVE)
+        unchecked = [entry for entry in unknown if must_know and entry.level == Level.ERROR]
+        if blocking or unchecked:
+            lines = [*dict.fromkeys(entry.with_rule() for entry in unchecked)]
+            lines += [*checks.problems(blocking), *checks.remedies(blocking)] if blocking else []
+            return self.reject(lines, losses)
+        deleted = [
+            replace(loss, finding=checks.as_warning(loss.finding))
+            for loss in losses
+            if mode is Mode.DELETE or loss.finding.rule in self._skipped
+        ]
+        warnings = [replace(entry, remedy="").with_rule() for entry in unknown]
+        self._warn_once([*warnings, *checks.problems(deleted)])
+        saved = [
+            loss.task
+            for loss in losses
+            if mode is not Mode.DELETE and loss.finding.rule not in self._skipped
+        ]
+        entries = [loss.to_json() for loss in deleted]
+        return {TO_SAVE: _by_node(saved), **({RESULT: entries} if entries else {})}
+
+    def reject(self, lines: Sequence[str], losses: Sequence[Loss]) -> dict[str, Any]:
+        """Return a failed task's result."""
+        return {**printing.refuse(self._action, lines), RESULT: [loss.to_json() for loss in losses]}
+
+    def _warn_once(self, lines: Sequence[str]) -> None:
+        """Print the warnings that no earlier task of this run has printed."""
         file = printing.run_file("container-data")
-        reported = file.read_text("utf-8").splitlines() if tasks and file.exists() else []
-        found = [one for one in self._losses(tasks, checks.LOST_NOW) if _key(one) not in reported]
-        found = list(map(checks.accepted, found)) if is_accepted else found
-        printing.say(display, list(map(str, checks.unfinished(tasks))))
-        if not found:
-            return {}
-        result: dict[str, Any] = {RESULT: [one.to_json() for one in found]}
-        errors = [one.finding for one in found if one.finding.level == Level.ERROR]
-        for one in found:
-            if one.finding not in errors:
-                display.warning(as_typed(one.finding.with_rule()))
-        if errors:
-            rules = ",".join(sorted({one.rule for one in errors}))
-            last = f"No task was replaced. To delete this data once, add -e {VARIABLE}={rules}"
-            return printing.refuse(action, [*(one.with_rule() for one in errors), last], **result)
-        asks = any(one.needs_consent and one.finding.rule not in self._skipped for one in found)
-        asks = asks and not (is_accepted or action._task.check_mode)
-        if asks and is_declined(display, "Delete this data, and continue?"):
-            return printing.refuse(action, "No task was replaced.", **result)
-        with contextlib.suppress(OSError), file.open("a", encoding="utf-8") as lines:
-            lines.writelines(f"{_key(one)}\n" for one in found)
-        return result
+        printed = file.read_text("utf-8").splitlines() if lines and file.exists() else []
+        for line in (line for line in dict.fromkeys(lines) if line not in printed):
+            self._action._display.warning(as_typed(line))
+            with contextlib.suppress(OSError), file.open("a", encoding="utf-8") as log:
+                log.write(f"{line}\n")
+
+    @property
+    def _recovers(self) -> bool:
+        return flag(self._variables, RECOVERS) or flag(self._variables, RESTORES)
 
     @cached_property
     def _skipped(self) -> list[str]:
@@ -117,6 +160,14 @@ class ContainerData:
             for task in tasks
             if task.writes.written
             for loss in checks.losses(task, self._rules_of(task.stack), self._skipped, fate)
+        ]
+
+    def _unfinished(self, tasks: Sequence[Task]) -> list[Finding]:
+        return [
+            finding
+            for task in tasks
+            if task.writes.is_unknown
+            for finding in checks.unfinished([task], self._rules_of(task.stack), self._skipped)
         ]
 
     def _rules_of(self, stack: str) -> Mapping[str, Any]:
@@ -133,5 +184,9 @@ class ContainerData:
         return self._wishes[stack]
 
 
-def _key(loss: Loss) -> str:
-    return f"{loss.task.writes.container} {loss.written.path}"
+def _by_node(tasks: Sequence[Task]) -> list[dict[str, Any]]:
+    """Return the value of TO_SAVE."""
+    nodes: dict[str, dict[str, list[str]]] = {}
+    for task in tasks:
+        nodes.setdefault(task.node, {})[task.writes.task] = list(task.excused)
+    return [{"node": node, "tasks": excused} for node, excused in nodes.items()]

@@ -22,6 +22,15 @@
 - name: Make | Protect the data outside volumes
   monsterstack.swarm._container_data:
     nodes: ["{{ archive_plan.copied_from }}"]
+  register: __archive_protected
+  run_once: true
+
+- name: Make | Save a copy of the data
+  monsterstack.swarm._container_save:
+    tasks: "{{ item.tasks }}"
+  loop: "{{ __archive_protected.to_save | default([]) }}"
+  loop_control: {label: "{{ item.node }}"}
+  delegate_to: "{{ item.node }}"
   run_once: true
 
 - name: Make | Announce the downtime

@@ -46,7 +46,15 @@
   monsterstack.swarm._container_data:
     stack: "{{ stack_name }}"
     services: "{{ __stack_move.services }}"
+  register: __stack_protected
   when: __stack_move.needed
+
+- name: Move | Save a copy of that data
+  monsterstack.swarm._container_save:
+    tasks: "{{ item.tasks }}"
+  loop: "{{ __stack_protected.to_save | default([]) }}"
+  loop_control: {label: "{{ item.node }}"}
+  delegate_to: "{{ item.node }}"
 
 - name: Move | Copy the data
   ansible.builtin.include_tasks: move_copy.yml

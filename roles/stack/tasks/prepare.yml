@@ -9,6 +9,13 @@
   ansible.builtin.include_tasks: inspect.yml
   when: stack_plan.work.inspect.inspects
 
+- name: Prepare | Save a copy of the data outside volumes
+  monsterstack.swarm._container_save:
+    tasks: "{{ item.tasks }}"
+  loop: "{{ stack_plan.to_save | default([]) }}"
+  loop_control: {label: "{{ item.node }}"}
+  delegate_to: "{{ item.node }}"
+
 - name: Prepare | Run the hook before the release
   ansible.builtin.include_tasks: hook.yml
   vars:

@@ -7,12 +7,23 @@
   check_mode: true
   changed_when: false
   register: __stack_uneven
-  when: hostvars.values() | map(attribute='survey_host.container_writes', default=[]) | flatten | length > 0
+  when: >-
+    hostvars.values() | map(attribute='survey_host', default={}) | map('list') | flatten
+    | intersect(['container_writes', 'scan_failure', 'left_out']) | length > 0
 
 - name: Spread | Protect the data outside volumes
   monsterstack.swarm._container_data:
     stack: "{{ stack_name }}"
     services: "{{ __stack_uneven.spread | default([]) }}"
+    mode: "{{ 'save' if __stack_saves | default(false) else 'reject' }}"
+  register: __stack_protected
+
+- name: Spread | Save a copy of the data
+  monsterstack.swarm._container_save:
+    tasks: "{{ item.tasks }}"
+  loop: "{{ __stack_protected.to_save | default([]) }}"
+  loop_control: {label: "{{ item.node }}"}
+  delegate_to: "{{ item.node }}"
 
 - name: Spread | Rebalance one service at a time
   monsterstack.swarm.service_spread:

@@ -7,8 +7,8 @@
     releases: "{{ survey_inputs.stacks | default({}) | list if survey_lock == 'changes' else [images_from] if images_from is defined else [] }}"
     # A new server's name, users and packages are still changing.
     cloud_init_within: "{{ 900 if survey_join else 0 }}"
-    # A release spends little time on the tasks' files, and only on those of its stack unless it may drain nodes.
-    scan_within: "{{ 0.5 if survey_release else 5 }}"
+    scan_within: 60
+    # A release scans only the tasks of its stack, unless it may drain nodes.
     scan_stacks: "{{ survey_inputs.stacks | default({}) | list if survey_release and not survey_lock else [] }}"
   vars:
     __skip_unreachable: "{{ survey_skip_unreachable | bool }}"

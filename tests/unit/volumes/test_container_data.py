@@ -1,7 +1,7 @@
-"""A command is rejected, asks or warns, for the tasks that it really replaces."""
+"""A command is rejected, asks or saves a copy, for the tasks that it really replaces."""
 
 import json
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from types import SimpleNamespace
 
 import pytest
@@ -10,6 +10,9 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.monsterstack.swarm.plugins.action._container_data import SPEC, is_selected
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import (
+    container_data as checks,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import replaced_tasks
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.comparison import (
     Comparison,
@@ -21,12 +24,19 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.contain
     Written,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import printing
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight import container_data
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight import (
+    container_choice,
+    container_data,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.container_data import (
+    Mode,
+)
 from tests.unit.playing import PROJECT, ansible_playbook
 
 DATABASE = Written("/app/db", "/app", 1, 4096, "SQLite", among_sources=True)
 UPLOADS = Written("/app/media", "/app/media", 30, 1_200_000)
-NEW_PROJECT = {"errors": ["container-database"]}
+SNAPSHOT = Written("/data/dump.rdb", "/data", 1, 90, is_guess=True)
+SAVED = [{"node": "w1", "tasks": {"t2": []}}]
 
 
 def facts(written=(DATABASE, UPLOADS), **service):
@@ -70,13 +80,14 @@ class Run:
         self._loader = DataLoader()
         self._templar, self._task = Templar(self._loader), SimpleNamespace(check_mode=False)
         self._display, self.questions, self.answer = self, 0, b"y"
+        self.lines = []
 
     def prompt_until(self, _text):
         self.questions += 1
         return self.answer
 
-    def display(self, *_words, **_options):
-        pass
+    def display(self, line, **_options):
+        self.lines.append(line)
 
     warning = display
 
@@ -102,7 +113,7 @@ class Run:
 def run(tmp_path, monkeypatch):
     monkeypatch.setattr(printing, "run_file", lambda name: tmp_path / name)
     monkeypatch.setattr(
-        printing, "refuse", lambda _action, _lines, **more: {"failed": True, **more}
+        printing, "refuse", lambda _action, lines, **more: {"failed": True, "lines": lines, **more}
     )
     return Run()
 
@@ -156,43 +167,134 @@ def test_copied_and_disposable_paths_are_not_reported_as_data_loss(run):
 
 
 @pytest.mark.parametrize(
-    ("rules", "variables", "levels", "questions"),
+    ("rules", "variables", "levels"),
     [
-        (NEW_PROJECT, {}, ["error", "warning"], 0),
-        (NEW_PROJECT, {"force": True}, ["error", "warning"], 0),
-        ({"strict": True}, {}, ["error", "warning"], 0),
-        ({}, {}, ["warning", "warning"], 1),
-        (NEW_PROJECT, {"skip_checks": "container-database"}, ["warning", "warning"], 0),
-        ({"ignore": {"container-database": "a demo"}}, {}, ["warning"], 0),
+        ({}, {}, ["error", "error"]),
+        ({}, {"force": True}, ["error", "error"]),
+        ({}, {"skip_checks": "container-database"}, ["warning", "error"]),
+        ({}, {"skip_checks": "container-data,container-database"}, ["warning", "warning"]),
+        ({"ignore": {"container-database": "a demo"}}, {}, ["error"]),
+        ({"ignore": {"container-database": "a demo", "container-data": "a demo"}}, {}, []),
     ],
-    ids=["new", "force", "strict", "older", "skipped", "ignored"],
+    ids=["no settings", "force", "one skipped", "both skipped", "one ignored", "both ignored"],
 )
-def test_the_lint_rules_set_the_severity_of_a_database_in_a_container(
-    run, rules, variables, levels, questions
-):
+def test_only_a_rules_name_lets_a_command_delete_the_data(run, rules, variables, levels):
     data = run.data(rules=rules, **variables)
     result = data.protect(data.tasks)
-    assert [one["level"] for one in result["container_data"]] == levels
-    assert (result.get("failed", False), run.questions) == ("error" in levels, questions)
+    assert [one["level"] for one in result.get("container_data", ())] == levels
+    assert result.get("failed", False) == ("error" in levels)
+    assert not result.get("to_save")
     assert [str(one.level) for one in data.diagnose()] == levels
 
 
-def test_a_run_prompts_until_the_loss_is_confirmed_once(run):
-    data, run.answer = run.data(), b""
-    assert data.protect(data.tasks)["failed"]
-    run.answer = b"y"
-    assert "failed" not in data.protect(data.tasks)
-    assert (data.protect(data.tasks), run.questions) == ({}, 2)
+def test_a_rejection_ends_with_one_command(run):
+    data = run.data()
+    lines = data.protect(data.tasks)["lines"]
+    assert [line for line in lines if "ansible-playbook" in line] == lines[-1:]
+    assert lines[-1].endswith("playbooks/volume_keep.yml -e stack=shop -e service=web")
+    assert lines[-3].endswith(f"{DISPOSABLE}: /app/db,/app/media")
 
 
-@pytest.mark.parametrize("case", ["dry run", "accepted", "no database"])
-def test_a_dry_run_an_accepted_loss_and_plain_files_only_warn(run, case):
-    run._task.check_mode = case == "dry run"
-    known = facts([UPLOADS]) if case == "no database" else facts()
-    data = run.data(known, NEW_PROJECT if case == "accepted" else {})
-    result = data.protect(data.tasks, is_accepted=case == "accepted")
-    assert {one["level"] for one in result["container_data"]} == {"warning"}
-    assert (result.get("failed"), run.questions) == (None, 0)
+@pytest.mark.parametrize(
+    ("mode", "variables", "written", "to_save"),
+    [
+        (Mode.SAVE, {}, [UPLOADS], SAVED),
+        (Mode.REMOVE, {}, [DATABASE], SAVED),
+        (Mode.REJECT, {"survey_recovers": True}, [DATABASE], SAVED),
+        (Mode.REJECT, {}, [SNAPSHOT], SAVED),
+        (Mode.SAVE, {"skip_checks": "container-data"}, [UPLOADS], []),
+        (Mode.DELETE, {}, [UPLOADS], []),
+    ],
+    ids=["rollback", "teardown", "recovery", "a cache", "skipped", "teardown with volumes"],
+)
+def test_a_command_that_goes_on_saves_a_copy(run, mode, variables, written, to_save):
+    data = run.data(facts(written), **variables)
+    result = data.protect(data.tasks, mode)
+    assert (result.get("failed"), result["to_save"]) == (None, to_save)
+
+
+def unscanned(worker, node_state="ready", read_only=False):
+    """Return the facts in which the task of w1 runs, and w1 has these facts."""
+    spec = {"Name": "shop_web", "Labels": {"com.docker.stack.namespace": "shop"}}
+    container = {"ContainerSpec": {"ReadOnly": read_only}}
+    running = checks.running_tasks(
+        [{"ID": "s", "Spec": spec}],
+        [{**task(2, "n2"), "DesiredState": "running", "Spec": container}],
+        [{"ID": "n2", "Status": {"State": node_state}}],
+    )
+    return {"m1": {**facts()["m1"], "running_tasks": running}, "w1": worker}
+
+
+UNREACHABLE, WORKER = {"left_out": {"w1": "no route"}}, {"swarm": {"node_id": "n2"}}
+CUT_SHORT = asdict(replace(TaskWrites("shop", "shop_web", "t2", 2, "c", True), complete=False))
+
+
+@pytest.mark.parametrize(
+    ("known", "is_rejected"),
+    [
+        (unscanned(WORKER), False),
+        (unscanned(UNREACHABLE), True),
+        (unscanned({**WORKER, "scan_failure": "the engine does not respond"}), True),
+        (unscanned({**WORKER, "container_writes": [CUT_SHORT]}), True),
+        (unscanned(UNREACHABLE, node_state="down"), False),
+        (unscanned(UNREACHABLE, read_only=True), False),
+    ],
+    ids=["clean", "unreachable", "failed", "cut short", "down", "read-only"],
+)
+def test_a_task_without_a_finished_scan_is_not_clean(run, known, is_rejected):
+    data = run.data(known)
+    tasks = data.replaced_by("shop", comparison(), run)
+    assert data.protect(tasks).get("failed", False) == is_rejected
+    assert data.protect(tasks, Mode.REMOVE).get("failed", False) == is_rejected
+    assert "failed" not in data.protect(tasks, Mode.SAVE)
+    assert "failed" not in run.data(known, skip_checks="container-data").protect(tasks)
+
+
+def test_the_scan_after_the_build_replaces_that_of_preflight(run):
+    data = run.data(unscanned(WORKER))
+    data.use_scan("w1", facts()["w1"]["container_writes"])
+    assert data.protect(data.replaced_by("shop", comparison(), run))["failed"]
+
+
+OVERRIDE = "services:\n  web:\n    image: web\n"
+
+
+@pytest.fixture
+def answer(run, tmp_path, monkeypatch):
+    """`answer(text)` returns a release's result, and the service's labels in the stack file."""
+    file = tmp_path / "compose.server.yml"
+    file.write_text(OVERRIDE)
+    stack = SimpleNamespace(folder=str(tmp_path), files=[file.name])
+    monkeypatch.setattr(container_choice, "Context", lambda *_given: SimpleNamespace(stack=stack))
+
+    def release(text):
+        run.answer, data = text, run.data()
+        compared = comparison({"labels": {DISPOSABLE: "/app/thumbs"}})
+        result = container_choice.protect_or_ask(run, {}, data, data.tasks, compared)
+        return result, yaml.safe_load(file.read_text())["services"]["web"].get("labels")
+
+    return release
+
+
+@pytest.mark.parametrize("text", [b"", b"y"])
+def test_any_other_answer_in_a_terminal_cancels_the_release(answer, text):
+    result, labels = answer(text)
+    assert (result["failed"], result.get("to_keep"), labels) == (True, None, None)
+
+
+def test_the_answer_keep_hands_the_service_to_volume_keep(answer):
+    result, labels = answer(b"k")
+    assert (result["failed"], result["to_keep"], labels) == (True, ["web"], None)
+
+
+def test_the_answer_disposable_extends_the_label_and_continues(answer):
+    assert answer(b"d") == ({"to_save": []}, {DISPOSABLE: "/app/thumbs,/app/db,/app/media"})
+
+
+def test_a_dry_run_asks_nothing_and_is_rejected(run, answer):
+    run._task.check_mode = True
+    result, labels = answer(b"d")
+    assert (result["failed"], labels, run.questions) == (True, None, 0)
 
 
 def changes(managers=("m1",), purge=False, **spec):
@@ -230,20 +332,25 @@ def test_the_options_select_the_tasks(run, options, selected):
 ACTION = "monsterstack.swarm._container_data"
 SHOP = {"__stack": "shop", "stack_name": "shop"}
 DRAINED = {"specs": [{"hostname": "w1", "availability": "drain"}]}
+RELABELLED = {"specs": [{"hostname": "w1", "labels": {"disk": "hdd"}}]}
 PLAN = {"survey_plan": {"exists": True}, "__managers": ["m1"]}
-# A file with the task, the variables that it reads, and the level of the database's finding.
+# A file with the task, the variables that it reads, and the database's level or "saved".
 COMMANDS = [
     ("playbooks/restart.yml", SHOP, "error"),
     ("playbooks/restart.yml", {**SHOP, "service": "cache"}, None),
     ("playbooks/stop.yml", {**SHOP, "__run": {"services": []}}, "error"),
     ("playbooks/teardown.yml", {"__stack": "blog"}, None),
-    ("playbooks/teardown.yml", {"__stack": "blog", "swarm": "true"}, "error"),
-    ("playbooks/node_remove.yml", {"__run": {"named_nodes": ["w1"]}}, "error"),
+    ("playbooks/teardown.yml", {"__stack": "blog", "swarm": "true"}, "saved"),
     ("playbooks/rotate_secrets.yml", {**SHOP, "__inputs": {"renewable": ["key"]}}, "error"),
-    ("playbooks/in_turn.yml", {}, "error"),
-    ("playbooks/site.yml", {**PLAN, "__cluster": DRAINED}, "error"),
+    ("playbooks/site.yml", {**PLAN, "__cluster": DRAINED}, "saved"),
+    ("playbooks/site.yml", {**PLAN, "__cluster": RELABELLED}, "error"),
     ("playbooks/site.yml", {**PLAN, "__cluster": {"specs": []}}, None),
     ("playbooks/tasks/volumes_replace.yml", {"__plan": {"stop": ["shop_web"]}}, "error"),
+    (
+        "playbooks/tasks/volumes_replace.yml",
+        {"__plan": {"stop": ["shop_web"]}, "__restores": True},
+        "saved",
+    ),
     ("roles/archive/tasks/make.yml", {"archive_plan": {"copied_from": "w1"}}, "error"),
     ("roles/archive/tasks/make.yml", {"archive_plan": {"copied_from": ""}}, None),
     (
@@ -253,7 +360,11 @@ COMMANDS = [
     ),
     ("roles/stack/tasks/spread.yml", {**SHOP, "__stack_uneven": {"spread": ["web"]}}, "error"),
     ("roles/stack/tasks/spread.yml", {**SHOP, "__stack_uneven": {"skipped": True}}, None),
-    # This one is last, because a run reports an accepted loss only once.
+    (
+        "roles/stack/tasks/spread.yml",
+        {**SHOP, "__stack_uneven": {"spread": ["web"]}, "__stack_saves": True},
+        "saved",
+    ),
     ("playbooks/teardown.yml", {**SHOP, "volumes": "true"}, "warning"),
 ]
 
@@ -264,23 +375,25 @@ def task_in(file):
     return next(task for task in [*entries, *inner] if ACTION in task)
 
 
-def test_each_command_applies_the_lint_rules_of_the_affected_stack(tmp_path):
+def test_each_command_is_rejected_or_saves_a_copy_without_any_setting(tmp_path):
     folder = tmp_path / "stacks/shop"
     folder.mkdir(parents=True)
     (folder / "compose.yml").write_text("services: {web: {image: web}}")
-    definition = {"stack_definition": {"lint": NEW_PROJECT}}
-    (folder / "definition.yml").write_text(yaml.safe_dump(definition))
-    known = json.loads(json.dumps(facts()))
+    known = json.loads(json.dumps(facts(constraints=["node.labels.disk == ssd"])))
     inventory = {
         group: {"hosts": {name: {"survey_host": known[name]}}}
-        for group, name in (("managers", "m1"), ("workers", "w1"), ("wants_turn", "w1"))
+        for group, name in (("managers", "m1"), ("workers", "w1"))
     }
     inventory["all"] = {"vars": {"stacks_dir": str(folder.parent), "stack": "monsterstack"}}
     tasks = [
         {**task_in(file), "vars": variables, "register": f"run{number}", "ignore_errors": True}
         for number, (file, variables, _level) in enumerate(COMMANDS)
     ]
-    levels = [f"run{n}.container_data[0].level | default(none)" for n in range(len(tasks))]
+    levels = [
+        f"('saved' if run{n}.to_save | default([]) "
+        f"else run{n}.container_data[0].level | default(none))"
+        for n in range(len(tasks))
+    ]
     tasks.append({"debug": {"msg": f"LEVELS {{{{ [{', '.join(levels)}] | join(',') }}}} END"}})
     play = {"hosts": "m1", "gather_facts": False, "tasks": tasks}
     (tmp_path / "hosts.yml").write_text(json.dumps(inventory))
@@ -292,11 +405,11 @@ def test_each_command_applies_the_lint_rules_of_the_affected_stack(tmp_path):
 
 
 def test_result_json_has_the_findings(run):
-    data, result = run.data(rules=NEW_PROJECT), RunResult("stop.yml", "")
+    data, result = run.data(), RunResult("stop.yml", "")
     result.take("_container_data", "m1", {}, data.protect(data.tasks))
     assert result.document(1, False, [], [])["container_data"][1] == {
         "rule": "container-data",
-        "level": "warning",
+        "level": "error",
         "stack": "shop",
         "service": "web",
         "node": "w1",

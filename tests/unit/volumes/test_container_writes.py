@@ -187,6 +187,11 @@ def test_a_file_that_was_copied_in_with_its_old_time_counts(web):
         "/app/storage/framework/views/a.php",
         "/etc/s6/gitea/supervise/status",
         "/root/.bash_history",
+        "/root/.wget-hsts",
+        "/root/.mongodb/mongosh/config",
+        "/var/lib/php83/sessions/sess_1",
+        "/app/var/sessions/prod/sess_0123456789abcdef0123456789",
+        "/app/flask_session/2029240f6d1128be89ddc32729463129",
     ],
 )
 def test_temporary_files_caches_logs_and_bytecode_get_no_finding(web, path):
@@ -199,6 +204,7 @@ def test_a_database_is_ignored_in_a_cache_and_only_data_in_a_temporary_folder(we
     web.write("/app/celerybeat-schedule", LATER, SQLITE)
     web.write("/tmp/test.db", LATER, SQLITE)
     assert web.found() == {"/tmp/test.db": 1}
+    assert web.scan().written[0].is_guess
 
 
 @pytest.mark.parametrize(
@@ -217,6 +223,7 @@ def test_redis_as_a_cache_gets_no_finding(web, file, content, words, found):
     web.inspected["Args"] = ["redis-server", *words]
     web.write(f"/data/{file}", LATER, content, layer="volume")
     assert web.found() == found
+    assert all(entry.is_guess == (file == "dump.rdb") for entry in web.scan().written)
 
 
 def test_an_upload_soon_after_the_start_counts_and_the_files_of_the_start_do_not(web):
@@ -289,7 +296,45 @@ def test_a_timed_out_scan_still_finds_a_database_beside_a_large_folder(web, name
     assert web.found()["/app/media"] == 1200
 
 
-def test_many_findings_become_a_few_with_the_same_total(web):
+@pytest.fixture
+def cut_short(web, monkeypatch):
+    """A scan that ends among the files that the start wrote."""
+    monkeypatch.setattr(container_walk, "MOST_ENTRIES", 600)
+    for number in range(1200):
+        web.write(f"/app/generated/{number}", 1)
+    return web.scan()
+
+
+def test_a_folder_that_the_scan_did_not_finish_is_a_finding(cut_short):
+    assert [(one.path, one.files) for one in cut_short.written] == [("/app/generated", 0)]
+    assert not cut_short.complete
+
+
+def test_a_scan_is_complete_once_its_unfinished_folder_is_disposable(cut_short):
+    task = cut_short.without(["/app/generated"])
+    assert (task.written, task.complete, task.is_unknown) == ((), True, False)
+
+
+def test_a_container_without_readable_layers_is_unknown_unless_all_is_disposable(web):
+    web.inspected["GraphDriver"]["Data"]["UpperDir"] += "/missing"
+    assert web.scan().without(["/app"]).is_unknown
+    web.inspected["Config"]["Labels"][DISPOSABLE] = "/"
+    assert not web.scan().is_unknown
+
+
+def test_a_running_container_that_the_engine_does_not_describe_is_unknown(web):
+    del web.api["/containers/c1/json"]
+    (task,) = container_writes.Scanner(web.api.__getitem__).tasks(5)
+    assert (task.service, task.is_unknown) == ("shop_web", True)
+
+
+def test_an_engine_that_lists_no_containers_fails_the_scan():
+    with pytest.raises(container_writes.ScanError):
+        container_writes.Scanner({}.__getitem__).tasks(5)
+
+
+def test_many_findings_become_a_few_with_the_same_total(web, monkeypatch):
+    monkeypatch.setattr(container_writes, "MOST_FINDINGS", 12)
     for number in range(40):
         web.write(f"/app/folder{number}/a", LATER)
     written = web.scan().written

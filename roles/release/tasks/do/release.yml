@@ -71,6 +71,13 @@
         state: released
       tags: [always]
 
+    - name: Keep the data outside volumes, as chosen in the terminal
+      monsterstack.swarm._container_keep:
+        stack: "{{ __stack }}"
+        services: "{{ stack_plan.to_keep }}"
+      when: stack_plan.to_keep is defined
+      tags: [stack]
+
     # A failed release has no summary, and its fix is often tried under the same tag.
     - name: Warn of sources that the failed release lacks
       monsterstack.swarm._release_summary:

@@ -1,0 +1,65 @@
+"""No command deletes the uploads and the database that a task wrote outside its volumes."""
+
+import json
+import re
+import time
+
+import pytest
+
+from tests.machines import defaults
+
+pytestmark = pytest.mark.machines
+
+MEDIA, DATABASE = "/app/media", "/app/state/db.sqlite3"
+UPLOADS = {f"{number}.txt": f"upload {number}" for number in range(30)}
+
+
+def fill(site):
+    time.sleep(5)  # the files of a task's first seconds belong to its start
+    for name, text in UPLOADS.items():
+        site.upload(f"{MEDIA}/{name}", text)
+    site.insert(DATABASE, "a row")
+
+
+def test_a_command_that_would_delete_the_data_is_rejected(site):
+    site.set_up()
+    site.succeed("deploy")
+    fill(site)
+    site.write("page.txt", "two")
+    site.commit("Edit the page")
+    tasks = site.tasks()
+    for words in (["deploy", "--force"], ["stop", "--yes"]):
+        run = site.run(*words)
+        assert run.code == 2, run.output
+        findings = {
+            (one["rule"], one["path"], one["files"]) for one in run.result["container_data"]
+        }
+        assert findings == {("container-data", MEDIA, 30), ("container-database", DATABASE, 1)}
+        assert re.search(r"monsterstack volume keep .*--service web", run.errors)
+    assert site.tasks() == tasks
+    assert (site.files(MEDIA), site.rows(DATABASE)) == (UPLOADS, ["a row"])
+
+
+def test_a_rollback_and_a_teardown_save_a_copy_that_volume_keep_brings_back(make_site):
+    site = make_site(defaults.PlainSite)
+    site.set_up()
+    site.succeed("deploy")
+    site.write("page.txt", "two")
+    site.commit("Edit the page")
+    site.succeed("deploy")
+    fill(site)
+    run = site.succeed("rollback")
+    assert site.page() == "one"
+    (copy,) = run.result["saved_copies"]
+    assert copy["volume"] in run.output + run.errors
+    manifest = json.loads(site.node.run(f"cat {copy['folder']}/../saved.json"))
+    assert {entry["path"] for entry in manifest["paths"]} == {MEDIA, "/app/state"}
+    time.sleep(5)
+    site.upload(f"{MEDIA}/late.txt", "after the rollback")
+    # This deletes the ended containers too, so only the copies are left.
+    run = site.succeed("teardown", site.stack, "--yes")
+    assert len(run.result["saved_copies"]) == 1
+    site.succeed("deploy")
+    site.succeed("volume", "keep", "--stack", site.stack, "--service", "web")
+    assert site.files(MEDIA) == {**UPLOADS, "late.txt": "after the rollback"}
+    assert site.rows(DATABASE) == ["a row"]
