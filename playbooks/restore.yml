@@ -93,4 +93,6 @@
 - name: Apply the inventory
   ansible.builtin.import_playbook: site.yml
   vars:
+    survey_recovers: true
+  vars:
     __restores: true

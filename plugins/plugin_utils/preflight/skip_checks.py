@@ -11,7 +11,7 @@ from ...module_utils.model.check_names import VARIABLE
 from ...module_utils.model.run import flag, names_in
 from ...module_utils.model.text import listed_in
 
-RECOVERS = "survey_recovers"  # recover.yml sets this variable for its further runs
+RECOVERS = "survey_recovers"  # restore.yml and recover.yml set it for their releases
 
 
 def is_return(task_vars: Mapping[str, Any]) -> bool:

@@ -31,6 +31,9 @@ survey_stacks: false
 # The run works on what the cluster has recorded: errors in the stack's files are only warnings.
 survey_from_record: false
 
+# The run releases as part of a restore or a recovery: rules about what is new only warn.
+survey_recovers: false
+
 # Refuse where there is no cluster yet.
 survey_cluster: false
 

@@ -60,6 +60,10 @@ argument_specs:
         type: bool
         default: false
         description: Whether errors in the stack's files are only warnings, because the run does not deploy them.
+      survey_recovers:
+        type: bool
+        default: false
+        description: Whether the run releases as part of a restore or a recovery.
       survey_started:
         type: bool
         default: false
