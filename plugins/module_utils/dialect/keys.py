@@ -29,7 +29,7 @@ _NO_DEVICE = Loss(UNSUPPORTED, "the container cannot open the device")
 _NO_HOOK = Loss(UNSUPPORTED, "the hook never runs")
 _CPU = Loss(DIFFERS, "the container shares all CPUs equally, up to its limit")
 _MEMORY = Loss(DIFFERS, "the engine's defaults for swap and for a lack of memory apply")
-_MAC = Loss(DROPPED, "each task gets a new MAC address")
+_MAC = Loss(DIFFERS, "each task gets a new MAC address")
 _ADDRESS = Loss(DROPPED, "each task gets any free address, so clients must use the service's name")
 _INTERFACE = Loss(DIFFERS, "the engine chooses the interfaces and the default route")
 _POOL = Loss(DIFFERS, "Swarm assigns the addresses of the whole subnet")
@@ -51,7 +51,7 @@ OF_SERVICES = {
     "ipc": Loss(DROPPED, "the container shares no memory with others", ("private", "shareable")),
     "uts": Loss(DROPPED, "the container has a host name of its own"),
     "cgroup": Loss(DROPPED, "the engine chooses the cgroup namespace", ("private",)),
-    "cgroup_parent": Loss(DROPPED, "the limits of that cgroup do not apply"),
+    "cgroup_parent": Loss(DIFFERS, "the limits of that cgroup do not apply"),
     "userns_mode": Loss(DROPPED, "the engine's user namespace applies"),
     "security_opt": Loss(DROPPED, "the default seccomp, AppArmor and SELinux profiles apply"),
     "group_add": Loss(DROPPED, "the process has only the groups of its `user`"),
@@ -131,10 +131,15 @@ def translate_keys(draft: Draft) -> None:
     """Move limits and `platform` under `deploy`, and drop what Swarm lacks. Raises ComposeError."""
     body = draft.body
     _report_build(draft)
-    if restricts(items(body, "security_opt")):
+    options = items(body, "security_opt")
+    body["security_opt"] = [entry for entry in options if "no-new-privileges" not in str(entry)]
+    if restricts(options):
         del body["security_opt"]
         text = "Swarm has no security_opt, so the container would be less restricted than written"
         draft.report("ignored-security-opt", text, "Take it out, or run this outside of Swarm.")
+    elif body["security_opt"] != options:
+        text = "Swarm has no security_opt: setuid programs work, unless the engine forbids them"
+        draft.report(DIFFERS, text)
     draft.remarks += drop(body, f"service {draft.name}", OF_SERVICES)
     try:
         share = int(body.pop("cpu_quota", 0) or 0) / (int(body.pop("cpu_period", 0) or 0) or 100000)

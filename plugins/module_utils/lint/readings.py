@@ -29,7 +29,7 @@ Environments = Mapping[str, Mapping[str, Any]]  # by service
 # A message shows no value of a variable with such a name.
 _SECRET = re.compile(r"(?i)PASS|PW|SECRET|KEY|TOKEN|SALT|PEPPER|PIN|AUTH|CREDENTIAL|PRIVATE|SEED")
 _QUOTED = re.compile(r"(['\"]).*\1")
-_AS_TYPED = f"To keep the text as it is, put the line `{dotenv.LITERAL}` above it. {ADVICE}"
+_CHOOSE = f"run `monsterstack env set` with its name, and type the value that is meant. {ADVICE}"
 
 
 def _as_docker_reads(text: str) -> str:
@@ -137,13 +137,13 @@ def _other_meaning(service: str, name: str, text: str) -> Finding:
     where = f"{service}/{name}"
     if _QUOTED.fullmatch(text):
         problem = "Swarm keeps the quotes of its value in env_file; Compose removes them"
-        return error(where, problem, f"Remove the quotes. {_AS_TYPED}", QUOTES)
+        return error(where, problem, f"Remove the quotes, or {_CHOOSE}", QUOTES)
     if dotenv.is_read_as_written(text):
         problem = "it gets the value in .env, although the inventory has another"
         remedy = f"Pass it under `environment`: {name}: ${{{name}}}. {ADVICE}"
         return error(where, problem, remedy, MEANING)
     problem = "Swarm keeps the comment, dollar or spaces of its value in env_file; Compose does not"
-    return error(where, problem, f"Write the value alone. {_AS_TYPED}", MEANING)
+    return error(where, problem, f"Write the value alone, or {_CHOOSE}", MEANING)
 
 
 def _as_compose_reads(

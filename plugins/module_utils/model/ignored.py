@@ -16,9 +16,10 @@ REPLACED = ("restart", "links", "external_links", "depends_on", "container_name"
 IGNORED = (*NEEDED, *MISSED, *HARMLESS, *REPLACED)
 # Ignoring one of these lint rules allows a service to leave that kind of mount behind.
 MOVES = {"volume-moves": "volume", "bind-moves": "bind"}
-_LOOSENING = re.compile(r".*[:=](?:unconfined|disable|false)|label[:=]type:spc_t")
+# These entries of `security_opt` lift a restriction, or ask for one that our engines apply anyway.
+_NOT_MISSED = re.compile(r".*[:=](?:unconfined|disable|spc_t)|no-new-privileges.*")
 
 
 def restricts(security_options: Iterable[object]) -> bool:
-    """Return whether `security_opt` has an entry that may take rights from a container."""
-    return not all(_LOOSENING.fullmatch(str(option)) for option in security_options)
+    """Return whether a container may have more rights without its `security_opt`."""
+    return not all(_NOT_MISSED.fullmatch(str(option)) for option in security_options)

@@ -23,7 +23,7 @@ from .env_files import Stored
 RULE = "env-dollar"
 _KEEP = "If a service runs with the shortened value and must keep it, write that value."
 _DOLLAR = re.compile(r"\$(?:\$|([_a-zA-Z]\w*))", re.ASCII)
-_SEPARATORS = " \t\n=:/@,'\"("
+_SEPARATORS = " \t\n=:/@,.-'\"("
 
 
 def _unset_dollars(text: str, known: Collection[str]) -> list[re.Match[str]]:

@@ -62,7 +62,7 @@ def check(test="true", **more):
 
 
 FILES = {
-    "env-boolean": web(environment={"A": True, "B": False, "C": 1.0}, labels={"d": True}),
+    "env-boolean": web(environment={"A": True, "B": False, "C": 1.5}, labels={"d": True}),
     "env-file-syntax": {
         **web(env_file="app.env"),
         "app.env": 'HOST=mail\nPORT=25 # plain\nURL=smtp://${HOST}\nPRICE=a$$b\nNAME="Ann"\n',
@@ -78,7 +78,7 @@ FILES = {
         **web(
             environment=["A=$B-c $1 ${U:-$B$$} $U", "C=${COMPOSE_PROJECT_NAME}{{.Node.ID}}", "B"]
         ),
-        ".env": "B=b$NONE",
+        ".env": "B=b${NONE}",
     },
     "several env files": {
         **web(

@@ -58,7 +58,7 @@ KEYS = {
     "another's network": ({"network_mode": "service:vpn"}, ["ignored-network-mode"]),
     "two networks": ({"network_mode": "none", "networks": ["default"]}, ["ignored-network-mode"]),
     "a profile": ({"security_opt": ["apparmor=strict"]}, ["ignored-security-opt"]),
-    "no new privileges": ({"security_opt": ["no-new-privileges:true"]}, ["ignored-security-opt"]),
+    "the engines' default": ({"security_opt": ["no-new-privileges:true"]}, []),
     "fewer restrictions": ({"security_opt": ["seccomp:unconfined", "label=disable"]}, []),
     "harmless keys": ({"mac_address": "02:42:ac:11:00:02", "cgroup_parent": "a"}, []),
 }
@@ -74,7 +74,7 @@ def test_a_dropped_key_is_rejected_unless_the_last_release_had_it(tmp_path, body
     assert errors(runner.judge(found, {}, returns=True)) == []
 
 
-@pytest.mark.parametrize("option", ["apparmor=strict", "no-new-privileges"])
+@pytest.mark.parametrize("option", ["apparmor=strict", "seccomp:strict.json"])
 def test_the_compose_dialect_rejects_a_restriction_too(tmp_path, option):
     plain = read(tmp_path, {MAIN: web(security_opt=[option])}, dialect="compose")
     assert errors(findings(plain)) == ["ignored-security-opt"]
