@@ -24,6 +24,7 @@ from .. import _compat
 from .._compat import cli_option
 from ..runtime import left_out
 from . import notifier, printing
+from .interruption import OpenReleases
 
 OURS = "monsterstack.swarm."
 
@@ -46,6 +47,11 @@ class CallbackModule(CallbackBase):
         # An interrupted run must not leave the previous run's result behind.
         self._file.unlink(missing_ok=True)
         self._file.with_name("junit.xml").unlink(missing_ok=True)
+        self._open_releases = OpenReleases(name, _compat.extra_variables())
+        self._open_releases.print_when_interrupted()
+
+    def v2_runner_on_start(self, host: Any, task: Any) -> None:
+        self._open_releases.note_start(host.get_name(), task.action.rpartition(".")[2])
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         del is_conditional
@@ -77,6 +83,10 @@ class CallbackModule(CallbackBase):
     def v2_playbook_on_stats(self, stats: Any) -> None:
         if self._result.playbook in ("help.yml", "init.yml"):  # these concern no cluster
             return
+        # After a lost connection, a release has no verdict.
+        unfinished = self._open_releases.take_lines()
+        printing.print_lines(self._display, unfinished)
+        self._failed += unfinished
         document = self._result.document(
             time.time() - self._began, bool(stats.changed), self._failed, self._unreachable
         )
@@ -96,6 +106,7 @@ class CallbackModule(CallbackBase):
         if action.startswith(OURS) and isinstance(answer, Mapping):
             name = action.removeprefix(OURS)
             self._result.take(name, result.host.get_name(), result.task.args, answer)
+            self._open_releases.note_result(result.host.get_name(), name, result.task.args, answer)
             # Printed here, so that it does not depend on the stdout callback or on action_warnings.
             for host, cause in left_out.of_result(answer).items():
                 if host not in self._result.left_out:

@@ -29,14 +29,6 @@ from ..output.printing import told
 from ..runtime import node_cache
 
 LOOK_SECONDS = 0.5
-# Without O_NOCTTY the terminal could become this process's own, and end it when it closes.
-TO_TERMINAL = os.O_WRONLY | os.O_NOCTTY | os.O_NONBLOCK
-# An interrupt ends Ansible and its tasks at once, so the process that renews locks prints this.
-INTERRUPTED = (
-    "This run was interrupted while it changed the stack {stack}. If Swarm was updating services, "
-    "it continues by itself, and nothing evaluates the result. The next site.yml or "
-    "rolling_update.yml reports the state, and releases the stack again."
-)
 
 
 class RunLocks:
@@ -90,17 +82,6 @@ class RunLocks:
         """Return whether the run's main process is still alive."""
         return lock.runs(self.pid, self.begun)
 
-    def terminal(self) -> str:
-        """Return the terminal of the run's stderr, or "" for a file or a pipe."""
-        if not lock.HAS_PROC:  # ps shows only the controlling terminal
-            name = lock.ps(self.pid, "tty")
-            return f"/dev/{name}" if name.startswith(("pts/", "tty")) else ""
-        try:
-            name = os.readlink(f"/proc/{self.pid}/fd/2")
-        except OSError:
-            return ""
-        return name if name.startswith(("/dev/pts/", "/dev/tty")) else ""
-
     # The keeper is the background process that renews the locks.
 
     def end_keeper(self) -> None:
@@ -140,7 +121,7 @@ class RunLocks:
         me = os.getpid()
         self._keeper.write_text(f"{me} {lock.begun(me)}", encoding="utf-8")
         due = time.monotonic() + lock.RENEW_SECONDS
-        names, terminal = self.names, self.terminal()
+        names = self.names
         while self.runs():
             time.sleep(LOOK_SECONDS)
             names = self.names if self._held.exists() else names
@@ -154,13 +135,6 @@ class RunLocks:
                     self.note_lost(missed)
         if self._held.exists():  # a late renewal recreates the run's folder, but not this one
             return
-        stacks = [name.removesuffix("_lock") for name in names if name != lock.CLUSTER]
-        if stacks and terminal:
-            with (
-                contextlib.suppress(OSError),
-                open(terminal, "w", opener=lambda name, _flags: os.open(name, TO_TERMINAL)) as out,
-            ):
-                out.writelines(f"{INTERRUPTED.format(stack=one)}\r\n" for one in stacks)
         # Recreate the folder, because Ansible builds the modules that it sends in it.
         self.tmp.mkdir(mode=0o700, exist_ok=True)
         try:

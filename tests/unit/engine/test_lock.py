@@ -9,7 +9,6 @@ import json
 import os
 import shutil
 import subprocess
-import threading
 import time
 from datetime import UTC, datetime
 from pathlib import Path
@@ -650,34 +649,6 @@ def test_concurrently_taken_locks_are_all_recorded(tmp_path: Path) -> None:
         with concurrent.futures.ThreadPoolExecutor(len(names)) as pool:
             list(pool.map(RunLocks(os.getpid(), tmp_path).released, names))
         assert not RunLocks(os.getpid(), tmp_path).names
-
-
-@pytest.mark.parametrize(("name", "said"), [("shop_lock", True), (lock.CLUSTER, False)])
-def test_a_run_interrupted_with_a_stack_lock_prints_a_warning(
-    tmp_path: Path, name: str, said: bool
-) -> None:
-    """Swarm continues an update after Ctrl-C, so the keeper warns on the run's terminal."""
-    folder = tmp_path / "run"
-    folder.mkdir()
-    there, terminal = os.openpty()
-    run = subprocess.Popen(["sleep", "60"], stderr=terminal)
-    locks = RunLocks(run.pid, folder)
-    locks.taken(name)
-
-    def end() -> None:
-        shutil.rmtree(folder)
-        run.kill()
-        run.wait()
-
-    timer = threading.Timer(0.7, end)
-    timer.start()
-    locks.keep(lambda: [name], lambda _name: None)
-    timer.join()
-    os.write(terminal, b".")
-    text = os.read(there, 4096).decode()
-    assert ("while it changed the stack shop." in text) == said
-    os.close(there)
-    os.close(terminal)
 
 
 @pytest.mark.waits

@@ -36,7 +36,3 @@ def test_end_keeper_terminates_the_lock_keeper_process(process, tmp_path):
     (tmp_path / "monsterstack-locks.keeper").write_text(f"{process.pid} {lock.begun(process.pid)}")
     RunLocks(os.getpid(), tmp_path).end_keeper()
     assert process.wait(10) == -15
-
-
-def test_a_process_without_a_terminal_has_an_empty_terminal_name(process, tmp_path):
-    assert RunLocks(process.pid, tmp_path).terminal() == ""

@@ -1,0 +1,126 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Name the releases that a run leaves without a verdict, and the commands that finish them."""
+
+from __future__ import annotations
+
+import atexit
+import os
+import shlex
+import signal
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from types import FrameType
+from typing import Any
+
+from ...module_utils.model.codec import decode
+from ...module_utils.release.plan import ReleasePlan
+from .advice import as_typed
+from .subcommands import subcommands
+
+STDERR = 2
+
+
+@dataclass
+class _Release:
+    plan: ReleasePlan
+    restores: int  # the recorded release that it deploys, or 0
+    has_begun: bool = False  # Swarm may have got a part of it
+    is_rolling_back: bool = False
+
+
+@dataclass
+class OpenReleases:
+    """Follows each host's release. `typed` has the extra variables of the run of `playbook`."""
+
+    playbook: str
+    typed: Mapping[str, Any]
+    _by_host: dict[str, _Release] = field(default_factory=dict)
+
+    def note_start(self, host: str, module: str) -> None:
+        if module == "docker_stack" and host in self._by_host:
+            self._by_host[host].has_begun = True
+
+    def note_result(
+        self, host: str, module: str, args: Mapping[str, Any], result: Mapping[str, Any]
+    ) -> None:
+        if module == "_release_plan" and result.get("work", {}).get("deploys"):
+            restores = result["request"]["config"]["recorded"]
+            self._by_host[host] = _Release(decode(ReleasePlan, result["work"]), restores)
+        elif module == "_release_finish" and "outcome" in result and host in self._by_host:
+            if result.get("rolls_back") and args.get("after") != "rollback":
+                self._by_host[host].is_rolling_back = True
+            elif result.get("next", "") in ("", "failure"):
+                del self._by_host[host]
+
+    def take_lines(self) -> list[str]:
+        """Return the lines about the open releases, and forget those."""
+        releases, self._by_host = self._by_host.values(), {}
+        lines = [line for release in releases if release.has_begun for line in self._lines(release)]
+        return list(map(as_typed, lines))
+
+    def print_when_interrupted(self) -> None:
+        """Print the lines after Ctrl-C and SIGTERM, which reach no method of a callback."""
+        pid, ansibles_handler = os.getpid(), signal.getsignal(signal.SIGTERM)
+
+        def write() -> None:
+            # The tasks' processes inherit the handler. Ansible's display may be locked.
+            if os.getpid() == pid and (lines := self.take_lines()):
+                with suppress(OSError):
+                    os.write(STDERR, "".join(f"{line}\n" for line in lines).encode())
+
+        def terminate(number: int, _frame: FrameType | None) -> None:
+            write()
+            signal.signal(number, ansibles_handler)
+            signal.raise_signal(number)
+
+        atexit.register(write)
+        signal.signal(signal.SIGTERM, terminate)
+
+    def _lines(self, release: _Release) -> list[str]:
+        plan = release.plan
+        name = f"Release {plan.tag} of the stack {plan.stack}"
+        good = plan.current.number if plan.current else None
+        if release.is_rolling_back:
+            return [
+                f"{name} has failed, and its rollback was interrupted.",
+                f"To finish the rollback, run: {_rollback(plan.stack, good)}",
+            ]
+        lines = [
+            f"{name} was interrupted before its verdict. Swarm continues the update, and nothing "
+            "checks it or rolls it back.",
+            f"To finish it, run: {self._repetition(release)}",
+        ]
+        if good and not release.restores:
+            lines.append(f"To return to the last good release, run: {_rollback(plan.stack, good)}")
+        return lines
+
+    def _repetition(self, release: _Release) -> str:
+        """Return the run's command. Unknown variables are left out, as they may be passwords."""
+        plan = release.plan
+        if self.playbook == "rollback.yml":
+            return _rollback(plan.stack, release.restores)
+        playbook = {"deploy.yml": "rolling_update.yml"}.get(self.playbook, self.playbook)
+        if playbook == "restore.yml":
+            return "ansible-playbook site.yml"
+        if playbook not in subcommands():
+            return "the same command again"
+        known = {*subcommands()[playbook].variables, *plan.verify.services}
+        words = [
+            f"-e {name}={shlex.quote(_text(value))}"
+            for name, value in self.typed.items()
+            if name in known
+        ]
+        folder = "" if playbook in ("site.yml", "rolling_update.yml") else "playbooks/"
+        return " ".join([f"ansible-playbook {folder}{playbook}", *words])
+
+
+def _rollback(stack: str, number: int | None) -> str:
+    return f"ansible-playbook playbooks/rollback.yml -e stack={stack} -e release={number}"
+
+
+def _text(value: Any) -> str:
+    if isinstance(value, bool):
+        return str(value).lower()
+    return ",".join(map(str, value)) if isinstance(value, list) else str(value)
