@@ -37,14 +37,13 @@ from ..plugin_utils.edge.names import EdgeNames
 from ..plugin_utils.images.early_build import EarlyBuild
 from ..plugin_utils.output import printing
 from ..plugin_utils.output.advice import as_typed
-from ..plugin_utils.preflight import early_inputs, env_choice, recoveries
+from ..plugin_utils.preflight import early_inputs, env_choice, recoveries, stale_clone
 from ..plugin_utils.preflight.context import OURS, Context, as_variable
 from ..plugin_utils.preflight.projects import Projects
 from ..plugin_utils.preflight.protections import Protections
 from ..plugin_utils.preflight.skip_checks import skip_checks
 from ..plugin_utils.release import stack_inputs
 from ..plugin_utils.release.independence import Traits, are_independent
-from ..plugin_utils.runtime import git
 from ..plugin_utils.runtime.tags import selects
 from ..plugin_utils.stackfile.selection import DefinitionError, definition_text
 from . import cluster_plan, credentials_plan, preflight, work_plan
@@ -109,12 +108,8 @@ class ActionModule(ActionBase):
         stack_inputs.announce(self._display, stacks)
         self._register(survey_inputs={"stacks": stacks})
         # The lock has just read the running release, and nothing is built yet.
-        context = self._context
-        current = context.values.get("guard_running", {}).get("current") or {}
-        if current.get("commit") and not context.from_record:
-            folder = context.inputs["folder"]
-            for finding in git.check_behind(context.run.stack, folder, current["commit"]):
-                self._display.warning(str(finding))
+        if rejected := stale_clone.check(self._display, self._context):
+            raise RejectedError(printing.refuse(self, rejected))
 
     def _inventory(self) -> None:
         context = self._context

@@ -60,6 +60,7 @@ CHECKS: dict[str, Check] = {
             "postgres-nodes": "no member of PostgreSQL, too many, or labels that end its quorum",
             "port-exposed": "a port for 127.0.0.1 that is open to the network; only in the doctor",
             "older-checkout": "a run from an older checkout that would end or weaken a protection",
+            "stale-clone": "a release from a clone that lacks the running release's commit",
             "pin-label": "`node_labels` that contradict the node on which pinned data is",
         },
     ),
@@ -126,6 +127,7 @@ SKIPPABLE = frozenset(
 # `force` does not skip these checks and rules, because they protect data or access.
 PROTECTING = frozenset(
     ["database-in-use", "edge-certificates", "older-checkout", "pin-label", "shared-storage"]
+    + ["stale-clone"]
     + [name for name, rule in RULES.items() if rule.protects]
 )
 

@@ -6,10 +6,18 @@ from __future__ import annotations
 
 import os
 import subprocess
+from enum import Enum
 from pathlib import Path
 
-from ...module_utils.model.findings import Finding, warning
 from .vocabulary import COLLECTION
+
+
+class Relation(Enum):
+    """Whether a checkout has the work of a commit."""
+
+    HAS = "has"
+    LACKS = "lacks"
+    UNKNOWN = "unknown"
 
 
 def output(folder: str | Path, *words: str) -> bytes:
@@ -33,22 +41,40 @@ def head(stack_folder: str) -> str:
     return text(_project(stack_folder), "rev-parse", "--verify", "HEAD")
 
 
-def check_behind(stack: str, stack_folder: str, commit: str) -> list[Finding]:
-    """Warn if the checkout lacks the commit of the running release. A shallow clone cannot tell."""
-    folder = _project(stack_folder)
-    if not commit.isalnum() or (own := head(stack_folder)) in ("", commit):
-        return []
-    if text(folder, "rev-parse", "--is-shallow-repository") != "false":
-        return []
-    if text(folder, "rev-parse", "--verify", f"{commit}^{{commit}}"):
-        base = text(folder, "merge-base", own, commit)
-        # After an amend or a rebase, the commit has a successor here and is on no branch.
-        is_rewritten = base != own and not text(folder, "for-each-ref", f"--contains={commit}")
-        if base == commit or is_rewritten:
-            return []
-    problem = f"this checkout lacks the commit {commit[:12]}, from which the running release "
-    problem += "was made, so this release may undo newer work"
-    return [warning(f"stack {stack}", problem, "To keep that work, press Ctrl-C and run git pull.")]
+def relation(stack_folder: str, commit: str) -> Relation:
+    """Return whether a stack's checkout has a commit, or its amended, rebased or squashed form."""
+    folder, own = _project(stack_folder), head(stack_folder)
+    if not (own and commit.isalnum()):
+        return Relation.UNKNOWN
+    base = text(folder, "merge-base", own, commit)
+    if base == commit:
+        return Relation.HAS
+    if base == own:
+        return Relation.LACKS
+    if text(folder, "rev-parse", "--verify", f"{commit}^{{commit}}") and _is_rewritten(
+        folder, commit
+    ):
+        return Relation.HAS
+    is_complete = text(folder, "rev-parse", "--is-shallow-repository") == "false"
+    return Relation.LACKS if base or is_complete else Relation.UNKNOWN
+
+
+def _is_rewritten(folder: str, commit: str) -> bool:
+    """Return whether HEAD has a successor of a commit that is not among its ancestors."""
+    if not text(folder, "for-each-ref", f"--contains={commit}"):
+        return True
+    # The remote branch keeps an amended commit until the next push.
+    branch = text(folder, "symbolic-ref", "--quiet", "HEAD")
+    if branch and commit in text(folder, "rev-list", "--walk-reflogs", branch).split():
+        return True
+    if (
+        text(folder, "rev-list", "--count", "--cherry-pick", "--right-only", f"HEAD...{commit}")
+        == "0"
+    ):
+        return True
+    # After a squash, merging the commit changes no file.
+    merged = text(folder, "merge-tree", "--write-tree", "HEAD", commit)
+    return merged == text(folder, "rev-parse", "HEAD^{tree}")
 
 
 def _project(stack_folder: str) -> str:

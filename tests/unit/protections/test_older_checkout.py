@@ -26,9 +26,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.proje
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.protections import (
     Protections,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime import git
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.variables import Variables
-from tests.unit.release import test_recordings as recordings
 from tests.unit.stand_ins import PROJECT
 
 SINCE = time.time() - 1000  # when the cluster got its protections
@@ -327,24 +325,6 @@ def test_a_manager_reports_the_protections_of_the_bundled_stacks():
     assert all(one["value"] == ROWS[name][1] for name, one in found.items())
 
 
-def test_only_a_full_clone_without_the_running_commit_gets_a_warning(checkout, tmp_path):
-    def warns(commit, folder=checkout.folder):
-        return bool(git.check_behind("shop", str(folder), commit))
-
-    assert not warns("a" * 40)
-    first, second = checkout.commit({}, BEFORE), checkout.commit(ON, AFTER)
-    assert [warns(first), warns(second), warns("a" * 40)] == [False, False, True]
-    checkout.git("clone", "--quiet", "--depth=1", f"file://{checkout.folder}", tmp_path / "shallow")
-    assert not warns("a" * 40, tmp_path / "shallow")
-    checkout.git("commit", "--quiet", "--amend", "--message", "Reword")
-    assert not warns(second)
-    third = checkout.git("rev-parse", "HEAD")
-    checkout.git("checkout", "--quiet", "-b", "side", first)
-    assert warns(third)
-    checkout.commit(OTHER, AFTER)
-    assert warns(third)
-
-
 def test_a_rollback_records_the_commit_that_it_returns_to():
     def record(number, before, **more):
         given = {"tag": "1", "secrets": [], "when": "", "who": "", "verdict": "converged"}
@@ -355,15 +335,3 @@ def test_a_rollback_records_the_commit_that_it_returns_to():
     assert record(3, second)["commit"] == "b"
     assert history.placed(record(3, second, commit="c"), [second, first], 1)["commit"] == "a"
     assert history.known_as(record(3, second, commit="c"), [second, first]) == second
-
-
-@pytest.mark.extended
-def test_a_deploy_warns_of_an_old_checkout_early_and_records_its_commit(tmp_path, monkeypatch):
-    commit = Checkout(tmp_path).commit({}, BEFORE)
-    current = {**recordings.RUNNING["current"], "commit": "a" * 40}
-    monkeypatch.setitem(recordings.RUNNING, "current", current)
-    done = recordings.release(tmp_path, *recordings.UPDATE)
-    assert done.code == 0, done.output
-    assert done.output.index("a" * 12) < done.output.index("Log in, resolve and build")
-    (recorded,) = (c for c in done.of("stack_release") if c["args"].get("state") == "recorded")
-    assert recorded["args"]["commit"] == commit
