@@ -29,7 +29,7 @@ ENDINGS = ("", ".yml", ".yaml")
 def check_inventory(
     loader: DataLoader, variables: Mapping[str, Any], stack: str, part: str, given: Any
 ) -> list[Finding]:
-    """The values of a stack's `env` or `build_args` that differ from what was typed.
+    """The values of a stack's `env`, `build_args` or `secrets` that differ from what was typed.
 
     A finding with a rule is for the lint, which lets a recovery pass. The others stop every run.
     """
@@ -47,7 +47,7 @@ def check_inventory(
                 where, value = f"{file}:{node.line}: {variable}.{name}", _changed(node)
                 # The type too: False equals 0. Another value is one that something else overrides.
                 if value is not None and repr(value) == repr(given.get(name)):
-                    findings.append(_finding(where))
+                    findings.append(_secret(where) if part == "secrets" else _finding(where))
                 elif isinstance(given.get(name), bool) and _is_capitalised_boolean(node):
                     findings.append(_lower_case(where, node.value))
     return findings
@@ -70,6 +70,12 @@ def check_definition(file: str, root: Node | None) -> list[Finding]:
 def _finding(where: str) -> Finding:
     text = "YAML reads it as a number, a time or true or false, which changes its text"
     return error(where, text, "Write it in quotes.")
+
+
+def _secret(where: str) -> Finding:
+    problem = "YAML reads it as a number, a time or true or false, so the secret has another text"
+    remedy = "Write it in quotes. If data was created with the running secret, write that instead."
+    return error(where, problem, remedy, readings.NUMBER)
 
 
 def _is_capitalised_boolean(node: Node) -> bool:

@@ -10,10 +10,13 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 from ...module_utils.dialect import supplied
 from ...module_utils.dialect.includes import Project
+from ...module_utils.lint.readings import environments_of
 from ...module_utils.model.findings import Finding, error
 from ...module_utils.stackfile import dotenv
 from ...module_utils.stackfile.conversion import StackFile
@@ -67,27 +70,47 @@ def check_stack_files(project: Project, values: Mapping[str, str], stack: StackF
         stack.findings = others + errors
 
 
-def check_env_files(
-    stack: str,
-    passed: Sequence[Path],
-    dotenv_file: Path,
-    project: Project,
-    known: Collection[str],
-    stored: Stored,
-) -> Iterator[Finding]:
-    """Report such dollars in the files that services get whole, and in the used values of .env."""
-    texts: dict[Path, str] = {}
-    entries: dict[Path, list[dotenv.Entry]] = {}
-    for path in (dotenv_file, *passed):
-        with suppress(OSError, ValueError):  # the stack's reader reports it
-            texts[path] = stored.read(path).decode("utf-8-sig")
-            entries[path] = list(dotenv.entries(texts[path]))
-    defined = {*known, *(entry.name for listed in entries.values() for entry in listed)}
-    for path, listed in entries.items():
-        for entry in {entry.name: entry for entry in listed}.values():  # the last one counts
-            is_used = path in passed or _is_used(entry.name, project, texts.values())
-            if is_used and _is_cut(entry, defined):
-                yield _cut_entry(stack, path, entry, stored)
+@dataclass(frozen=True)
+class EnvFiles:
+    """A stack's .env, and the files that its services get whole, as Compose reads them."""
+
+    stack: str
+    variables: Path  # .env
+    passed: Sequence[Path]
+    stored: Stored
+
+    def check(
+        self,
+        project: Project,
+        document: Mapping[str, Any],
+        values: Collection[str],
+        given: Collection[str],
+    ) -> Iterator[Finding]:
+        """Report such dollars in the values that the `document` uses. `given` overrides .env."""
+        texts: dict[Path, str] = {}
+        entries: dict[Path, dict[str, dotenv.Entry]] = {}
+        for path in (self.variables, *self.passed):
+            with suppress(OSError, ValueError):  # the stack's reader reports it
+                texts[path] = self.stored.read(path).decode("utf-8-sig")
+                entries[path] = {entry.name: entry for entry in dotenv.entries(texts[path])}
+        received = {name for names in environments_of(document).values() for name in names}
+        defined = received.union(values, *entries.values())
+        for path, named in entries.items():
+            for name, entry in named.items():
+                if not _is_cut(entry, defined) or (path == self.variables and name in given):
+                    continue
+                is_received = path in self.passed and name in received
+                if is_received or _is_used(name, project, texts.values()):
+                    yield self._finding(path, entry)
+
+    def _finding(self, path: Path, entry: dotenv.Entry) -> Finding:
+        problem = f"a dollar cuts the value of {entry.name} short: it begins an unset variable"
+        action = "put the value in single quotes"
+        if self.stored.has(path):
+            command = f"monsterstack env set --stack {self.stack} {entry.name}"
+            action = f"run `{command}`, and type the whole value"
+        remedy = f"If the dollar belongs to the value, {action}. {_KEEP}"
+        return error(f"{path}:{entry.line}", problem, remedy, RULE)
 
 
 def _is_used(name: str, project: Project, env_texts: Collection[str]) -> bool:
@@ -103,12 +126,3 @@ def _is_cut(entry: dotenv.Entry, defined: Collection[str]) -> bool:
     filler.fill(entry.value)
     unset = {dollar[1] for dollar in _unset_dollars(entry.value, defined)}
     return bool(filler.broken or unset - {entry.name})
-
-
-def _cut_entry(stack: str, path: Path, entry: dotenv.Entry, stored: Stored) -> Finding:
-    problem = f"a dollar cuts the value of {entry.name} short: no variable has the name behind it"
-    remedy = "If the dollar belongs to the value, put the value in single quotes."
-    if stored.has(path):
-        command = f"monsterstack env set --stack {stack} {entry.name}"
-        remedy = f"If the dollar belongs to the value, run `{command}`, and type the whole value."
-    return error(f"{path}:{entry.line}", problem, f"{remedy} {_KEEP}", RULE)

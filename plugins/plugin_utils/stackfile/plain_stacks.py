@@ -297,10 +297,10 @@ def _read_files(
             for path, kind in env_files.named_in(project, values, is_compose=True)
             if kind is Format.DOTENV
         ]
-        # An env_file may use the variables under `environment` too.
-        defined = set(values).union(*readings.environments_of(stack.document).values())
-        dotenv = result.env_files[0].path
-        remarks += cut_values.check_env_files(stack_name, passed, dotenv, project, defined, stored)
+        written = cut_values.EnvFiles(stack_name, result.env_files[0].path, passed, stored)
+        cuts = list(written.check(project, stack.document, values, given))
+        places = {cut.where for cut in cuts}  # their warnings about unset variables are replaced
+        remarks = [kept for kept in remarks if os.path.normpath(kept.where) not in places] + cuts
     if not stack.findings:
         stack.document = readings.with_numbers_noted(project.texts.values(), stack.document)
         own = (PWD, "COMPOSE_PROJECT_NAME", str(definition.tag_variable or TAG_VARIABLE))

@@ -135,6 +135,10 @@ WHOLE = {
     "an escape": {"app.env": 'PW="k7\\$Rt9"', MAIN: PASSED},
     "two dollars": {MAIN: web(environment={"PW": "k7$$Rt9"})},
     "a variable with a value": {"app.env": "b=1\nA=a$b", MAIN: PASSED},
+    "a variable under environment": {
+        "app.env": "A=a$b",
+        MAIN: web(env_file="app.env", environment={"b": "1"}),
+    },
     "an unused value": {".env": "PW=k7$Rt9", MAIN: web()},
     "optional variables": {MAIN: web(environment={"proxy": "$proxy", "B": "-x $MORE ${c}"})},
     "a variable of the container": {MAIN: web(command="mysqladmin -p$MYSQL_PASSWORD")},
@@ -147,6 +151,16 @@ WHOLE = {
 @pytest.mark.parametrize("files", WHOLE.values(), ids=WHOLE)
 def test_other_dollars_pass(tmp_path, files):
     assert errors(read(tmp_path, files, dialect="compose")) == []
+
+
+def test_a_cut_value_in_dotenv_has_one_finding(tmp_path):
+    plain = read(tmp_path, CUT["in .env"], dialect="compose")
+    assert [remark.rule for remark in plain.read.remarks] == ["env-dollar"]
+
+
+def test_a_cut_value_that_the_inventory_overrides_passes(tmp_path):
+    files = {".env": "PW=k7$Rt9", MAIN: web(env_file=".env")}
+    assert errors(read(tmp_path, files, {"PW": "other"}, dialect="compose")) == []
 
 
 def test_an_env_file_with_two_readings_needs_a_choice_unless_its_values_run(tmp_path):
