@@ -1113,7 +1113,7 @@ import_redirection:
   ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging:
     redirect: ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_env.plan
   ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_values:
-    redirect: ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_env.values
+    redirect: ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.derived_values
   ansible_collections.monsterstack.swarm.plugins.plugin_utils.subcommand_advice:
     redirect: ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcommand_advice
   ansible_collections.monsterstack.swarm.plugins.plugin_utils.subcommands:

@@ -103,6 +103,8 @@ command_groups:
     env set: {examples: [env set WORKERS=4, env set STRIPE_KEY]}
     env unset: {examples: [env unset DEBUG]}
     env edit: {examples: [env edit --file .env.production]}
+    env import: {examples: [env import, env import STRIPE_KEY]}
+    env ignore: {examples: [env ignore]}
     rotate secrets:
       examples: [rotate secrets]
       details: It replaces the secrets that definition.yml lists under `renewable`. A project from 'init' has none at first.
@@ -386,6 +388,11 @@ words:
       rolling_update.yml: takes the newest image behind each tag, such as postgres:17; on by default only without a tag
         and with auto_pull
     playbooks: [node_replace.yml, restore.yml, rolling_update.yml, scale.yml, site.yml]
+  values_only:
+    kind: bool
+    default: false
+    help: gives the running release today's variables and secrets, and changes nothing else
+    playbooks: [rolling_update.yml]
   images_from:
     kind: name
     help: releases exactly the images that this other stack runs, without a build

@@ -15,7 +15,6 @@ from ..plugin_utils.output import printing
 from ..plugin_utils.release.summary import summary
 from ..plugin_utils.runtime import left_out
 from ..plugin_utils.runtime.controller_action import ControllerAction
-from ..plugin_utils.stackfile import env_files
 
 RECOUNTED = "__survey_replicas"  # registered in roles/survey/tasks/changed_nodes.yml
 _COUNTED = ("desired", "running", "nodes", "eligible_nodes", "message")
@@ -58,7 +57,6 @@ class ActionModule(ControllerAction):
                 **args["summary"],
             )
         lines += _updates(args, list(facts.values()))
-        lines += [f"Warning: {one.with_rule()}" for one in env_files.differences(inputs)]
         result = printing.say(self._display, lines)
         if args["lost"]:
             text = f"The release converged, but {args['lost']} requests failed (fail_on_loss)."

@@ -102,9 +102,9 @@ class ActionModule(ActionBase):
         return {**result, **self._result, "variables": {**self._variables, **self._snapshot()}}
 
     def _inputs(self) -> None:
-        stacks = self._context.resolve()
-        if env_choice.ask(self._display, self._context, stacks):
-            stacks = self._context.resolve()
+        stacks, unanswered = env_choice.settled(self._display, self._context)
+        if unanswered:
+            raise RejectedError(printing.refuse(self, rejections("stack-files", unanswered)))
         stack_inputs.announce(self._display, stacks)
         self._register(survey_inputs={"stacks": stacks})
         # The lock has just read the running release, and nothing is built yet.

@@ -24,13 +24,17 @@ class Variables:
 
     `used` have a value that changes the stack file, and `unset` have none. `gaps` has the unset
     variables that leave an entry of `environment` incomplete, by service and entry. `from_files`
-    has the entries that `env_file` supplies, for each service with that key.
+    has the entries that `env_file` supplies, for each service with that key. `removed` were taken
+    out on purpose. `derived` are the variables, secrets and configs that an instance gets with
+    other values than its stack.
     """
 
     used: list[str] = field(default_factory=list)
     unset: list[str] = field(default_factory=list)
     gaps: dict[str, dict[str, list[str]]] = field(default_factory=dict)
     from_files: dict[str, list[str]] = field(default_factory=dict)
+    removed: list[str] = field(default_factory=list)
+    derived: list[str] = field(default_factory=list)
 
     @classmethod
     def of(cls, document: Mapping[str, Any]) -> Variables:
@@ -42,12 +46,25 @@ class Variables:
 
 
 @dataclass(frozen=True)
+class Places:
+    """Where variables and env files decide, whether they have a value or not.
+
+    `entries` are those of `environment`, and `keys` are the other keys, both by service.
+    """
+
+    entries: dict[str, list[str]] = field(default_factory=dict)
+    keys: dict[str, list[str]] = field(default_factory=dict)
+    configs: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
 class Supplied:
     """The values from outside: `entries` names those of `environment` by service, and `values` has
     the texts that were filled in, by the key that they are under, such as `command`."""
 
     entries: dict[str, list[str]] = field(default_factory=dict)
     values: dict[str, list[str]] = field(default_factory=dict)
+    places: Places = field(default_factory=Places)
 
 
 class _Reads(dict[str, str]):
@@ -120,7 +137,7 @@ def trace(
         used=sorted({name for filled in every for name in filled.used}.difference(own)),
         unset=sorted({name for filled in every for name in filled.unset}.difference(own)),
     )
-    supplied = Supplied()
+    supplied = Supplied(places=_places(project, services, values, own))
     for key, filled in texts:
         found = [values[name] for name in sorted(filled.used.difference(own))]
         supplied.values.setdefault(key, []).extend(found)
@@ -156,6 +173,27 @@ def written_texts(project: Project, resting: Collection[str]) -> Iterator[str]:
             yield from (f"{name}={value}" for name, value in named.items())
         else:
             yield from _texts(written)
+
+
+def _places(
+    project: Project, services: Mapping[str, Any], values: Mapping[str, str], own: Collection[str]
+) -> Places:
+    def has_variable(written: object) -> bool:
+        return any(_fill(text, values)[1].difference(own) for text in _texts(written))
+
+    places = Places()
+    for service, bodies in _services(project).items():
+        declared = {k: v for body in bodies for k, v in pairs(body.get("environment")).items()}
+        environment = pairs(as_mapping(services.get(service)).get("environment"))
+        variable = (name for name, text in declared.items() if text is None or has_variable(text))
+        places.entries[service] = sorted({*variable, *(environment.keys() - declared)})
+        keys = {key for body in bodies for key, written in body.items() if has_variable(written)}
+        places.keys[service] = sorted(keys)
+    for document in project.documents.values():
+        for name, body in as_mapping(document.get("configs")).items():
+            if "environment" in as_mapping(body) or has_variable(body):
+                places.configs.append(name)
+    return places
 
 
 def _services(project: Project) -> dict[str, list[Mapping[str, Any]]]:

@@ -296,12 +296,11 @@ RULES: dict[str, Rule] = {
         "with `dialect: compose`, an empty signing key or administrator's password"
     ),
     "env-lost": _barrier("an unset variable that has a value in the running stack"),
-    "env-vault": _guess("an env file that differs from its copy in the vault"),
-    "env-shared": _guess("an instance that reads the env files of its stack"),
-    "staging-shared": _barrier(
-        "an env file, a volume or a folder that a staging instance shares with its stack"
+    "env-vault": _guard("an edit of an env file on the disk that production may need"),
+    "staging-shared": _guard(
+        "an env file, a volume or a folder that an instance shares with its stack"
     ),
-    "staging-equal": _guess(
+    "staging-equal": _guard(
         "a secret, an outside address or a network that an instance has in common with its stack"
     ),
     "yaml-dropped": _guard("YAML that Docker drops: a second document, or an unknown tag"),

@@ -18,6 +18,7 @@ from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar
 
 from ...module_utils.backup import archive_plan
+from ...module_utils.dialect.supplied import Places
 from ...module_utils.images import promotion
 from ...module_utils.images.resolution import path_in_registry
 from ...module_utils.jobs.schedules import without_replicas
@@ -44,6 +45,7 @@ from ...module_utils.preflight.context import (
     endpoint,
 )
 from ...module_utils.preflight.edge import check_edge_values
+from ...module_utils.release import values_only
 from ...module_utils.release.config import StackConfig
 from ...module_utils.release.inputs import needs_login
 from ...module_utils.stackfile import databases
@@ -56,7 +58,7 @@ from ...module_utils.stackfile.routes import EDGE
 from ..backup import rehearsal
 from ..images import auto_tag, controller_secrets
 from ..images.earlier_builds import EarlierBuilds
-from ..release import site_urls, stack_inputs
+from ..release import site_urls, stack_inputs, stack_reader
 from ..release.resolved_stack import ResolvedStack
 from ..runtime.variables import Variables
 from ..stackfile import plain_stacks
@@ -169,6 +171,10 @@ class Context:
                 raise
             return {**found, "problem": problem.message}
 
+    def read(self, stack: Mapping[str, str]) -> plain_stacks.PlainStack:
+        """Read a located plain stack, with any tag."""
+        return stack_reader.read_stack(self._loader, self.values.templar, stack, tag="0")
+
     @cached_property
     def located(self) -> list[dict[str, str]]:
         """The result of `locate` for each stack of the run."""
@@ -198,6 +204,12 @@ class Context:
         state = {run.stack: values.get("__stack_running", {}) if running is None else running}
         if source := values.get(promotion.VARIABLE):
             return self._promoted(str(source), {**asked, "pull": False}, state)
+        if flag(values, values_only.VARIABLE) and (current := state[run.stack].get("current")):
+            stack = self._take(located, {**asked, "pull": False}, state)[run.stack]
+            if not stack["files"] or "tag" in values:
+                text = "it needs a plain stack file, and takes no tag. Release without it."
+                raise AnsibleOptionsError(f"{values_only.VARIABLE}: {text}")
+            return {run.stack: stack | values_only.running_inputs(stack, current)}
         stacks = self._take(located, asked, state)
         data = stacks.get(run.stack)
         if data and data["build"]:
@@ -336,6 +348,7 @@ class Context:
             schedule=stack.definition.schedule,
             is_preview=asked.name != asked.folder,
             recorded=stack.recorded["number"] if recorded else 0,
+            values_only=self._value_places,
             lint_rules=stack.lint,
             lint_remarks=[] if recorded else stack.remarks,
             image_info=values.get("images_found", []),
@@ -351,6 +364,14 @@ class Context:
             defer=bool(self.run.services) or not pulls,
             pipeline=whole(values.get("pipeline_number", 0)),
         )
+
+    @property
+    def _value_places(self) -> Places | None:
+        """Where a release of only the values differs from the running one, if there is one."""
+        running = self.values.get("__stack_running", {})
+        if not (flag(self.values, values_only.VARIABLE) and running.get("current")):
+            return None
+        return decode(Places, self.plain["supplied"]["places"])
 
     @cached_property
     def plain(self) -> dict[str, Any]:
@@ -468,7 +489,7 @@ class Context:
     @cached_property
     def edge_env(self) -> Mapping[str, Any]:
         """The edge's variables that the inventory sets."""
-        env = stack_inputs.of_inventory(self.values.templar, EDGE, ("env",))[0].get("env")
+        env = stack_reader.of_inventory(self.values.templar, EDGE, ("env",))[0].get("env")
         return env if isinstance(env, Mapping) else {}
 
     def route_hosts(self) -> list[str]:
@@ -505,7 +526,7 @@ class Context:
         templar, content = self.values.templar, content_of(self._loader, stack["file"])[VARIABLE]
         # `secrets` cannot have stack_env, whose values may use a secret.
         if key == "derived_secrets" and key in content:
-            templar = stack_inputs.with_env(templar, stack, content)[0]
+            templar = stack_reader.with_env(templar, stack, content)[0]
         if only:
             entries = content.get(key) or {}
             return {name: templar.template(entries[name]) for name in only if name in entries}

@@ -22,6 +22,7 @@ def may_build(context: Context, host: str) -> bool:
         and ("tag" in values or bool(stack.definition.auto_tag))
         and host == context.hosts.plan["primary"]
         and flag(values, "build", True)
+        and not flag(values, "values_only")
         and not flag(values, "ansible_check_mode")
         and values.get("images_mode", "build") == "build"
         and not values.get("images_builder")

@@ -19,7 +19,7 @@ from ...module_utils.lint import comparison, database_images, hidden_code
 from ...module_utils.model.codec import decode
 from ...module_utils.model.references import REFERENCE
 from ...module_utils.records import pipelines
-from ...module_utils.release import database_move, move_record, outage
+from ...module_utils.release import database_move, move_record, outage, values_only
 from ...module_utils.release.comparison import Comparison
 from ...module_utils.release.config import Purpose, ReleaseRequest
 from ...module_utils.release.plan import Inspect, LintResult, ReleasePlan, file_head, lint_options
@@ -59,7 +59,7 @@ class Planner:
     def plan(self, text: str, digest_of: DigestOf) -> Planned:
         """Plan the rendered `text`. The lint waits if the nodes must be inspected first."""
         manager, request, config = self._manager, self._request, self._request.config
-        if not config.recorded:
+        if not config.is_from_record:
             self._expect_file(text)
         checks_order = request.purpose is Purpose.RELEASE and config.pipeline and not config.force
         if checks_order and (why := pipelines.outdated(manager, config.name, config.pipeline)):
@@ -68,7 +68,7 @@ class Planner:
             options, lines = _comparison_options(manager, request, text)
         except comparison.NoRecordError as error:
             raise RejectedError(str(error)) from error
-        if config.recorded:
+        if config.is_from_record:
             self._expect_file(options.compose_text or "")
         options = replace(options, node_volumes=self._known.get("node_volumes", ()))
         compared, summary = comparison.compare(manager, options, manager, digest_of)
@@ -114,7 +114,9 @@ class Planner:
     def _rebuilt(self) -> Mapping[str, Any]:
         """The running services whose files may be compared. That pulls and creates containers."""
         request = self._request
-        acts = request.purpose is Purpose.RELEASE and not (request.dry or request.config.recorded)
+        acts = request.purpose is Purpose.RELEASE and not (
+            request.dry or request.config.is_from_record
+        )
         return request.state.running if acts else {}
 
     def _expect_changed_files(self, services: Iterable[compose.Service]) -> None:
@@ -127,7 +129,7 @@ class Planner:
         with suppress(ComposeError, ScheduleError):
             document = compose.load(text)
             services = compose.parse(document).services.values()
-            if _pulls(self._request, text) and not self._request.config.recorded:
+            if _pulls(self._request, text) and not self._request.config.is_from_record:
                 running = self._request.state.running
                 self._manager.expect_pulls(image_configs.likely_pulls(document, running))
             self._expect_images(service.image for service in services)
@@ -169,15 +171,20 @@ def _comparison_options(
     """Return the options that compare the rendered `text` or a record, and a rollback's lines."""
     config, lines = request.config, []
     stack, jobs = config.name, config.before
-    if config.recorded:
+    if config.is_from_record:
         today = {"secret_names": request.secret_names, "replicas": request.replicas}
-        recorded = comparison.read(engine, {"stack": stack, "release": config.recorded, **today})
-        text = file_head(stack) + recorded["redeployable_text"]
+        current = request.state.current
+        number = current.number if current and config.values_only else config.recorded
+        recorded = comparison.read(engine, {"stack": stack, "release": number, **today})
+        document = recorded["redeployable"]
+        if config.values_only:
+            document = values_only.applied(document, compose.load(text), config.values_only)
+        text = file_head(stack) + compose.dump(document)
         lines = recorded.get("newer_images", [])
         # Jobs are no part of a recorded release, unless they were services then.
         jobs = [name for name in jobs if name in recorded["services"]]
     # The first task that leaves the network `edge` gets all requests, so it cannot be a canary.
-    if config.recorded or request.canary_seconds:
+    if config.is_from_record or request.canary_seconds:
         move = Move.NONE
     else:
         move = Move.SAFE if config.defer else Move.ALL
@@ -191,10 +198,10 @@ def _comparison_options(
         canary_seconds=request.canary_seconds,
         serial=config.serial,
         before=request.state.versions,
-        defer=config.defer and not config.recorded,
+        defer=config.defer and not config.is_from_record,
         edge=config.edge,
         move=move,
-        restores=bool(config.recorded),
+        restores=config.is_from_record,
         schedule=config.schedule,
         is_preview=config.is_preview,
         pulls=_pulls(request, text),

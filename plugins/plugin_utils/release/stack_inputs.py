@@ -43,14 +43,12 @@ from ...module_utils.stackfile.compose import WITHHELD, parse
 from ...module_utils.stackfile.compose_values import ComposeError
 from ...module_utils.stackfile.conversion import TEMPLATE
 from ...module_utils.stackfile.definition import FILE, VARIABLE, inventory_variable
-from ...module_utils.stackfile.definition_data import ENV, ENV_KEYS, SECRET_KEYS, Definition
+from ...module_utils.stackfile.definition_data import SECRET_KEYS, Definition
 from ...module_utils.stackfile.postgres_proxy import PROXY
 from ...module_utils.stackfile.routes import EDGE
 from .. import _compat
 from ..applications import lint as application_lint
-from ..backup import rehearsal
 from ..databases import postgres
-from ..env import stack_vault
 from ..output import printing
 from ..stackfile import as_typed, env_files, instances, plain_stacks
 from ..stackfile.selection import (
@@ -62,6 +60,7 @@ from ..stackfile.selection import (
     shared_networks,
 )
 from .resolved_stack import ResolvedStack
+from .stack_reader import of_inventory, stored_files, with_env
 
 # The keys that an inventory can override, as NAME_settings and so on.
 OVERRIDES = ("settings", "images", "build_args")
@@ -191,7 +190,7 @@ def describe(
     given, findings = of_inventory(templar, name, ("env", env_files.PART))
     texts = given.get(env_files.PART, {})
     findings += env_files.check_variable(inventory_variable(name, env_files.PART), texts)
-    stored = env_files.Stored.of(folder, texts)
+    stored = stored_files(templar, stack)
     if findings:
         # Stop here, or every variable of the stack file would be reported as missing.
         return Described(definition, findings=findings)
@@ -214,8 +213,6 @@ def describe(
         values[tag_variable] = str(tag_from["value"])
     plain = plain_stacks.read(folder, definition, values, name, stored)
     findings += plain.read.findings
-    if name == os.path.basename(folder):
-        plain.read.remarks += env_files.check_copies(name, plain.value_files, stored)
     derived: dict[str, Any] = {}
     if not findings:
         try:
@@ -260,7 +257,7 @@ def describe(
         entry = entry_of(name, templar)
         if entry.folder != name and entry.folder not in {one.name for one in bundled.STACKS}:
             inherited = plain_stacks.names_of(folder, definition, stored).keys() - values.keys()
-            plain.read.remarks += instances.check(entry, plain, stored, inherited)
+            plain.read.remarks += instances.check(entry, plain, stored, inherited, running)
     tagged: list[str] = []
     if asked.tag is not None and not findings:
         retagged = {**values, tag_variable: "other"}
@@ -407,62 +404,3 @@ def as_data(findings: Iterable[Finding], *more: str) -> list[dict[str, str]]:
     """Return findings in the form that preflight takes, with `more` of their fields."""
     keys = ("where", "problem", "remedy", *more)
     return [{key: finding.to_json()[key] for key in keys} for finding in findings]
-
-
-def with_env(
-    templar: Templar, stack: Mapping[str, str], content: Mapping[str, Any]
-) -> tuple[Templar, object]:
-    """Return (a templar with the variable `stack_env`, the inventory's NAME_env).
-
-    `content` is the unevaluated definition. `describe` reports the errors in these values.
-    """
-    if not plain_stacks.is_plain(stack["folder"]):
-        return templar, {}
-    env = of_inventory(templar, stack["name"], ("env",))[0].get("env", {})
-    env = postgres.completed_env(templar, stack, env)
-    files = Definition.of({key: content.get(key) for key in ENV_KEYS})
-    given = plain_stacks.given_values(env, "")[0]
-    values = plain_stacks.values_of(stack["folder"], files, given, stored_files(templar, stack))
-    variables = {**templar.available_variables, ENV: values}
-    return templar.copy_with_new_env(available_variables=variables), env
-
-
-def stored_files(templar: Templar, stack: Mapping[str, str]) -> env_files.Stored:
-    """Return the inventory's NAME_env_files. `describe` reports its errors."""
-    given = of_inventory(templar, stack["name"], (env_files.PART,))[0]
-    return env_files.Stored.of(stack["folder"], given.get(env_files.PART))
-
-
-def of_inventory(
-    templar: Templar, name: str, parts: Iterable[str]
-) -> tuple[dict[str, Any], list[Finding]]:
-    """Return the inventory's values for these `parts` of a stack, and their errors.
-
-    A variable that only the managers have also applies on the controller. `env` starts with the
-    stack's entry in the list `stacks`.
-    """
-    variables = templar.available_variables
-    managers = (variables.get("groups") or {}).get("managers") or []
-    of_manager = variables["hostvars"][managers[0]] if managers else {}
-    given: dict[str, Any] = {}
-    findings: list[Finding] = []
-    for part in parts:
-        variable = inventory_variable(name, part)
-        try:
-            # The whole value is evaluated, so that an undefined variable is reported here.
-            if variable in variables:
-                given[part] = templar.template(variables[variable])
-            elif variable in of_manager:
-                given[part] = templar.template(of_manager[variable])
-        except AnsibleError as problem:
-            text = f"it cannot be evaluated: {problem.message}"
-            findings.append(error(variable, text, "Correct it, or define what it needs."))
-    if isinstance(given.get(env_files.PART), Mapping):
-        given[env_files.PART] = {**given[env_files.PART], **stack_vault.stored_in_this_run(name)}
-    if "env" in parts:
-        own = next((one.env for one in listed_stacks(variables, templar) if one.name == name), {})
-        if own and isinstance(given.get("env", {}), Mapping):
-            given["env"] = {**own, **given.get("env", {})}
-        if name == EDGE and (env := rehearsal.applied(templar, name, given.get("env", {}))):
-            given["env"] = env
-    return given, findings
