@@ -13,10 +13,10 @@ from ..module_utils.credential import export
 from ..module_utils.credential.plan import KEY, file_of
 from ..module_utils.engine.private_files import write
 from ..module_utils.stackfile.definition import inventory_variable
-from ..plugin_utils.env import encrypted_files, stack_vault
+from ..plugin_utils.env import encrypted_files
+from ..plugin_utils.env.stack_vault import StackVault
 from ..plugin_utils.output import printing
-from ..plugin_utils.release.stack_inputs import stored_files
-from ..plugin_utils.release.stack_reader import read_stack
+from ..plugin_utils.release.stack_reader import read_stack, stored_files
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.runtime.vocabulary import COLLECTION
 from ..plugin_utils.scaffold import clone_needs
@@ -64,27 +64,31 @@ class ActionModule(ControllerAction):
                 )
             vault = encrypted_files.read(path)
             content, added = export.exported(files, secrets, vault, given, encrypted_files.literal)
-            changes = {path: (encrypted_files.encrypted(content), added)} if added else {}
-            notes = []
+            encrypted = encrypted_files.encrypted(content) if added else ""
+            notes, vaults = [], []
             for name, is_instance, plain, stored in self._stacks(args, variables):
                 if is_instance:  # the files on the disk are those of its stack
                     notes += clone_needs.of_instance(name, plain, stored)
                     continue
                 if new := env_files.exported(plain.value_files, stored, args["replace_env"]):
-                    file = env_files.vault_path(Path(args["inventory"]), name)
-                    changes[file] = (stack_vault.with_texts(file, name, stored, new), list(new))
+                    own = StackVault(Path(args["inventory"]), name, plain.value_files, stored)
+                    vaults.append((own, new))
                 notes += clone_needs.report(
                     name, plain, replace(stored, texts={**stored.texts, **new})
                 )
-            for file, (text, _names) in () if dry else changes.items():
-                file.parent.mkdir(parents=True, exist_ok=True)
-                write(file, text)
+            for own, new in () if dry else vaults:
+                own.store(new)
+            if added and not dry:
+                path.parent.mkdir(parents=True, exist_ok=True)
+                write(path, encrypted)
         except (OSError, ValueError) as problem:
             return printing.refuse(self, f"The credentials were not exported: {problem}")
+        changes = {path: added} if added else {}
+        changes |= {own.path: list(new) for own, new in vaults}
         verb = "would get" if dry else "now has"
         unchanged = f"{path} needs no change." if vault else "The inventory has the credentials."
         lines = [] if added else [unchanged]
-        lines += [f"{file} {verb} {', '.join(names)}." for file, (_text, names) in changes.items()]
+        lines += [f"{file} {verb} {', '.join(names)}." for file, names in changes.items()]
         if changes.keys() - {path}:
             lines.append("Releases read the vault's copies, not these files on the disk.")
         if others := export.left_out(files, secrets):

@@ -7,8 +7,6 @@ from __future__ import annotations
 import json
 import os
 import socket
-from collections.abc import Iterator
-from contextlib import suppress
 from dataclasses import asdict
 from pathlib import Path
 from typing import Any
@@ -17,17 +15,19 @@ from ansible.errors import AnsibleError
 
 from ..module_utils.preflight.stacks import without_edge
 from ..module_utils.stackfile.definition import inventory_variable
-from ..plugin_utils.env import encrypted_files, stack_vault
+from ..plugin_utils.env import encrypted_files, local_edits, stack_vault
 from ..plugin_utils.env.changes import Change, Texts, Values
+from ..plugin_utils.env.local_edits import Edits, describe
 from ..plugin_utils.env.request import SOCKET_VARIABLE, Operation, Request, Response
-from ..plugin_utils.output.advice import as_typed
+from ..plugin_utils.env.stack_vault import StackVault
+from ..plugin_utils.output.advice import as_typed, env_options
 from ..plugin_utils.preflight.context import Context
-from ..plugin_utils.release.stack_inputs import of_inventory, stored_files
-from ..plugin_utils.release.stack_reader import read_stack
+from ..plugin_utils.release.stack_reader import of_inventory, read_stack, stored_files
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.runtime.vocabulary import COLLECTION
+from ..plugin_utils.scaffold import first_vault
 from ..plugin_utils.stackfile import env_files, plain_stacks
-from ..plugin_utils.stackfile.selection import bytes_of
+from ..plugin_utils.stackfile.selection import definition_text
 
 SPEC: dict[str, Any] = {}
 
@@ -77,101 +77,97 @@ class ActionModule(ControllerAction):
             return read_stack(self._loader, own, stack, tag="0")
 
         env = plain_stacks.given_values(given.get("env", {}), "")[0]
-        self._values, self._origin = Values(name, stored, env, render), folder.name
-        self._vault = env_files.vault_path(Path(variables["inventory_dir"]), name)
+        self._values = Values(name, stored, env, render)
+        files, inventory = list(self._values.files.values()), Path(variables["inventory_dir"])
+        self._vault = StackVault(inventory, name, files, stored, name != folder.name)
+        self._definition = definition_text(folder)
 
     def _respond(self, request: Request) -> Response:
         values, operation = self._values, Operation(request.operation)
         is_of_one = request.file or operation in (Operation.READ, Operation.REPLACE)
         key = values.named(request.file, Path(request.folder)) if is_of_one else ""
         if operation is Operation.LIST:
-            found = env_files.check_copies(values.stack, self._own_files(), values.stored)
+            local = self._vault.local_files()
+            findings = local_edits.findings(
+                local.edits(), local.problems, env_options(values.stack)
+            )
             lines = list(values.listing(key, request.shows_values))
-            return Response(lines=lines, warnings=[f"{f.where}: {f.problem}." for f in found])
+            return Response(lines=lines, warnings=list(map(str, findings)))
         if operation is Operation.READ:
-            if self._goes_to_vault(key):
+            if encrypted_files.has_password():
                 encrypted_files.encrypted({})  # fails now if the edit could not be stored
             return Response(file=key, text=values.text(key))
         if operation is Operation.SET:
             return self._store(values.set(request.values, key))
         if operation is Operation.UNSET:
             return self._store(values.unset(request.names, key))
+        if operation is Operation.IMPORT:
+            edits = self._edits(request.names, key)
+            names = [name for names in edits.values() for name in names]
+            return self._store(values.imported(self._vault.imported(edits), names))
+        if operation is Operation.IGNORE:
+            return self._ignore(self._edits(request.names, key))
         if request.before not in (None, values.text(key)):
             raise ValueError(f"{key} has changed since the editor opened it.")
         return self._store(values.replace(key, request.text))
 
-    def _own_files(self) -> list[env_files.EnvFile]:
-        """Return the files on the disk that are the stack's. An instance has none."""
-        return list(self._values.files.values()) if self._values.stack == self._origin else []
+    def _edits(self, names: list[str], only: str) -> Edits:
+        """Return the named differences of the files on the disk, or else the unanswered edits."""
+        local = self._vault.local_files()
+        if local.problems:
+            raise ValueError("\n".join(local.problems))
+        edits = {
+            key: [name for name in changed if name in names or not names]
+            for key, changed in (local.differences() if names else local.edits()).items()
+            if only in ("", key)
+        }
+        return {key: changed for key, changed in edits.items() if changed}
 
-    def _goes_to_vault(self, key: str) -> bool:
-        """Return whether a file's new text belongs into the vault. Raises ValueError."""
-        values = self._values
-        stored, is_on_disk = values.stored, values.files[key].path.is_file()
-        if key in stored.texts:
-            return True
-        if values.stack == self._origin:
-            return bool(stored.texts) and not is_on_disk
-        if not stored.texts:
-            raise ValueError(
-                f"{values.stack} reads the {key} of {self._origin}, so both would change. Set "
-                f"{inventory_variable(values.stack, 'env')} in the inventory. An instance that has "
-                "no data yet gets files of its own with: ansible-playbook "
-                f"playbooks/add_staging.yml -e stack={self._origin} -e new_stack={values.stack}"
-            )
-        return True
+    def _ignore(self, edits: Edits) -> Response:
+        vault, is_dry = self._vault, self._task.check_mode
+        verb = "Would keep" if is_dry else "Kept"
+        lines = [
+            f"{verb} the disk's {describe(key, edits[key])} out of {vault.stack}." for key in edits
+        ]
+        if edits and not is_dry and vault.store({}, edits) != vault.stored:
+            lines.append(f"Commit and push {vault.stored.key(vault.path)}.")
+        return Response(lines=lines or ["No edit on the disk needs an answer."])
 
     def _store(self, change: Change) -> Response:
-        """Write the vault first: if the run ends after it, releases read the new values."""
-        values, is_dry = self._values, self._task.check_mode
-        stored, stack = values.stored, values.stack
-        vaulted = {key: text for key, text in change.texts.items() if self._goes_to_vault(key)}
-        # A file on the disk that equals the vault's copy stays equal.
-        twins = {stored.key(one.path) for one in self._own_files() if _is_twin(one.path, stored)}
-        files = {
-            values.files[key].path: text
-            for key, text in change.texts.items()
-            if key in twins or key not in vaulted
-        }
-        committed = [path for path in files if not env_files.is_kept_from_git(path, stored.root)]
+        values, vault, stored = self._values, self._vault, self._values.stored
+        if not change.texts:
+            return Response(lines=[f"Nothing changes for {vault.stack}."], warnings=change.warnings)
         warnings = change.warnings + [
-            f"git does not ignore {stored.key(path)}, so a commit shows its values."
-            for path in committed
-        ]
-        warnings += [
-            f"this clone had no {key}, so the new one has no other values. If another clone has "
-            "that file, undo this change, and run `monsterstack export-credentials` there first."
+            f"this clone had no {key}, so the vault's copy has no other values. If another clone "
+            "has that file, run `monsterstack env import` there after a pull."
             for key in change.texts
             if not stored.is_file(values.files[key].path)
         ]
-        changed = {key: values.describe(key, text) for key, text in change.texts.items()}
-        on_disk = [changed[key] for key in changed if values.files[key].path in files]
-        if vaulted:
-            text = stack_vault.with_texts(self._vault, stack, stored, vaulted)
-            files, committed = {self._vault: text, **files}, [self._vault, *committed]
-        for path, text in () if is_dry else files.items():
-            stack_vault.write(path, text)
-        if not files:
-            return Response(lines=[f"Nothing changes for {stack}."], warnings=warnings)
-        verb = "Would change" if is_dry else "Changed"
-        lines = [f"{verb} {changed[key]} of {stack} in the vault." for key in vaulted]
-        lines += [f"{verb} {what} on the disk." for what in on_disk]
-        lines += [] if is_dry else self._next_steps(committed)
+        changed = [values.describe(key, text) for key, text in change.texts.items()]
+        if self._task.check_mode:
+            lines = [f"Would change {what} of {vault.stack} in the vault." for what in changed]
+            return Response(lines=lines, warnings=warnings)
+        # The first copy has all that a clone needs. The files on the disk are never an instance's.
+        is_first = not (stored.texts or vault.is_instance)
+        copies = env_files.exported(vault.files, stored, replaces=False) if is_first else {}
+        texts = copies | change.texts
+        release = self._release_advice(change.texts)
+        vault, lines = first_vault.prepared(vault, values.plain)
+        vault.store(texts)
+        if new := [key for key in texts if key not in stored.texts or key in stored.derived]:
+            lines.append(f"{vault.stack} now has its own {', '.join(new)} in the vault.")
+        lines += [f"Changed {what} of {vault.stack} in the vault." for what in changed]
+        lines += [f"Commit and push {stored.key(vault.path)}.", release]
         return Response(lines=lines, warnings=warnings)
 
-    def _next_steps(self, committed: list[Path]) -> Iterator[str]:
-        if committed:
-            yield f"Commit and push {', '.join(map(self._values.stored.key, committed))}."
-        else:
-            yield as_typed(
-                "Only this clone has the change. To share it through the vault, run: "
-                "ansible-playbook playbooks/export_credentials.yml"
-            )
-        command = f"ansible-playbook playbooks/rolling_update.yml -e stack={self._values.stack}"
-        yield as_typed(f"To release it, run: {command}")
-
-
-def _is_twin(path: Path, stored: env_files.Stored) -> bool:
-    with suppress(OSError):
-        return bytes_of(path) == stored.read(path)
-    return False
+    def _release_advice(self, texts: Texts) -> str:
+        values = self._values
+        command = f"ansible-playbook playbooks/rolling_update.yml -e stack={values.stack}"
+        if not (
+            values.needs_whole_release(texts) or values.changes_definition(texts, self._definition)
+        ):
+            return as_typed(f"To release it, run: {command} -e values_only=true")
+        return as_typed(
+            "The change affects an image or the stack's structure, so it is released together "
+            f"with the working tree. To release it, run: {command}"
+        )

@@ -13,11 +13,12 @@ from typing import Any
 from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 
 from ..module_utils.model.findings import Finding, Level
+from ..module_utils.stackfile.definition import FILE
 from ..plugin_utils.output import printing
 from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.output.subcommands import Invocation
 from ..plugin_utils.runtime.controller_action import ControllerAction
-from ..plugin_utils.scaffold import compose_project, project
+from ..plugin_utils.scaffold import compose_project, first_vault, project
 from ..plugin_utils.scaffold.application_report import offline_lint
 from ..plugin_utils.scaffold.compose_project import Options, Plan
 
@@ -61,6 +62,10 @@ class ActionModule(ControllerAction):
             created = [name for name in files if name not in kept]
             for name in () if dry else created:
                 project.create(folder / name, files[name])
+            if not dry and f"stacks/{plan.linted}/{FILE}" in created:
+                is_new = "ansible.cfg" in files
+                inventory = folder / "inventory" if is_new else Path(task_vars["inventory_dir"])
+                plan.lines.extend(first_vault.for_new_stack(folder, inventory, plan.linted, is_new))
             # Last, so that the inventory never lists a stack without its files.
             for name, new in () if dry else plan.replaced.items():
                 project.rewrite(folder / name, new)

@@ -9,9 +9,14 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils.stackfile.definition import inventory_variable
+from ..plugin_utils.env.instance_files import Production
 from ..plugin_utils.preflight.context import Context
-from ..plugin_utils.release.stack_inputs import of_inventory, stored_files
-from ..plugin_utils.release.stack_reader import read_stack
+from ..plugin_utils.release.stack_reader import (
+    derivation_key,
+    of_inventory,
+    read_stack,
+    stored_files,
+)
 from ..plugin_utils.scaffold.addition import Home
 from ..plugin_utils.scaffold.compose_project import Plan
 from ..plugin_utils.stackfile import plain_stacks
@@ -42,6 +47,9 @@ class ActionModule(_project_add.ActionModule):
             raise ValueError("\n".join(map(str, plain.read.findings)))
         env = of_inventory(templar, origin, ("env",))[0].get("env", {})
         given = plain_stacks.given_values(env, inventory_variable(origin, "env"))[0]
-        production = staging.Production(origin, plain, given, stored_files(templar, stack))
+        production = Production(origin, plain, given, stored_files(templar, stack))
         name = args["name"] or f"{origin}-staging"
-        return home.root, staging.plan(home, production, name, args["domain"], listed.get(name))
+        key = derivation_key(templar, production.stored)
+        return home.root, staging.plan(
+            home, production, name, args["domain"], listed.get(name), key
+        )

@@ -32,7 +32,7 @@ from ..plugin_utils.preflight import recoveries
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.projects import Projects
 from ..plugin_utils.preflight.skip_checks import RECOVERS
-from ..plugin_utils.release import stack_inputs
+from ..plugin_utils.release import stack_reader
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.scaffold import further_run
 
@@ -176,7 +176,7 @@ class ActionModule(ControllerAction):
         stack, templar = self._context.locate(POSTGRES), self._values.templar
         if not postgres.is_cluster(stack):
             return None
-        env = stack_inputs.of_inventory(templar, POSTGRES, ("env",))[0].get("env", {})
+        env = stack_reader.of_inventory(templar, POSTGRES, ("env",))[0].get("env", {})
         env = postgres.completed_env(templar, stack, env)
         return str(env.get("REPOSITORY") or env.get("RESTORE_FROM") or "")
 

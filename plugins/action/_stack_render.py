@@ -11,6 +11,7 @@ from typing import Any
 from ..module_utils.dialect.supplied import Supplied
 from ..module_utils.engine import private_files
 from ..module_utils.lint import runner as lint
+from ..module_utils.model.codec import decode
 from ..module_utils.model.registries import image_in
 from ..module_utils.release import jobs, rendering, restarts
 from ..module_utils.stackfile.conversion import TEMPLATE
@@ -53,7 +54,9 @@ class ActionModule(ControllerAction):
             if not args["show_secrets"]:
                 vault = encrypted_values.find(self._loader, task_vars, [folder / FILE])
                 source = "" if plain_stacks.is_plain(folder) else (folder / TEMPLATE).read_text()
-                text = rendering.masked_text(text, Supplied(**args["supplied"]), vault, source)
+                text = rendering.masked_text(
+                    text, decode(Supplied, args["supplied"]), vault, source
+                )
             path.parent.mkdir(parents=True, exist_ok=True)
             private_files.write(path, text)
         except OSError as problem:

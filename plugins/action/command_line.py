@@ -199,7 +199,8 @@ class ActionModule(ControllerAction):
         # What is wrong with a plain stack file is said later, by the check of the inventory.
         templar = self._templar.copy_with_new_env(available_variables=task_vars)
         asked = inputs.Asked(tag=None if tag is None else str(tag))
-        described = describe(templar, {"name": name, "folder": folder}, definition, asked, {})
+        located = {"name": name, "folder": folder, "file": file}
+        described = describe(templar, located, definition, asked, {})
         definition = described.definition
         settings = task_vars.get(inventory_variable(name, "settings")) or {}
         if not isinstance(settings, Mapping):

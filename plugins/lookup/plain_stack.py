@@ -44,14 +44,14 @@ _raw:
 """
 
 from collections.abc import Mapping
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils.model import bundled
-from ..plugin_utils.release.stack_reader import read_stack
+from ..plugin_utils.release.stack_reader import read_stack, stored_files
 from ..plugin_utils.stackfile import plain_stacks
 
 
@@ -72,6 +72,13 @@ class LookupModule(LookupBase):
         result = {key: getattr(plain.read, key) for key in keys}
         if plain.trace:
             names_used, outside = plain.trace()
+            stored, document = stored_files(self._templar, stack), plain.read.document
+            configs = stored.files_of(document, "configs", plain.beside)
+            outside.places.configs.extend(name for name in configs if configs[name] in stored.texts)
+            files = configs | stored.files_of(document, "secrets", plain.beside)
+            derived = {name for names in stored.derived.values() for name in names}
+            derived |= {name for name, key in files.items() if stored.derived.get(key)}
+            names_used = replace(names_used, removed=stored.notes.removed, derived=sorted(derived))
             result["supplied"] = asdict(outside)
             # A bundled stack's own .env sets all of its variables.
             if Path(folder).name not in {one.name for one in bundled.STACKS}:

@@ -1,4 +1,4 @@
-"""The arguments, prompts and output of `env list`, `env set`, `env unset` and `env edit`."""
+"""The arguments, prompts and output of `env list`, `env set` and the other `env` commands."""
 
 from __future__ import annotations
 
@@ -109,7 +109,7 @@ def list_values(**params: Any) -> None:
 def set_values(**params: Any) -> None:
     """Sets variables for a stack's next release.
 
-    It changes the env file that releases read: the vault's copy, or else the file on the disk.
+    It changes the stack's own values in the vault, and never a file on the disk.
 
     Give a secret's NAME alone: its value then comes from a hidden prompt, or from standard input
     without the last newline. With --file and no NAME, the value replaces that file's content.
@@ -122,15 +122,35 @@ def set_values(**params: Any) -> None:
     _report(exchange.send(request))
 
 
-def unset_values(**params: Any) -> None:
-    """Removes variables from a stack's env files."""
+def _send_names(operation: Operation, params: Mapping[str, Any]) -> None:
     if not all(map(NAME.fullmatch, params["names"])):
         raise click.UsageError("Give only names, without values.")
-    _report(_exchange(params).send(_request(Operation.UNSET, params, names=params["names"])))
+    _report(_exchange(params).send(_request(operation, params, names=params["names"])))
+
+
+def unset_values(**params: Any) -> None:
+    """Removes variables from a stack's values in the vault."""
+    _send_names(Operation.UNSET, params)
+
+
+def import_values(**params: Any) -> None:
+    """Gives production the edits of the env files on the disk.
+
+    Without a NAME, it takes each edit that a release would ask about.
+    """
+    _send_names(Operation.IMPORT, params)
+
+
+def ignore_values(**params: Any) -> None:
+    """Keeps the edits of the env files on the disk out of production.
+
+    Without a NAME, it covers each edit that a release would ask about.
+    """
+    _send_names(Operation.IGNORE, params)
 
 
 def edit_values(**params: Any) -> None:
-    """Opens a stack's env file in $VISUAL or $EDITOR."""
+    """Opens the vault's copy of an env file in $VISUAL or $EDITOR."""
     import tempfile
 
     from ..live.terminal import exit_on_signals
@@ -192,9 +212,12 @@ def builders() -> dict[str, Callable[[], click.Command]]:
     dry = click.Option(["--dry-run", "--check"], is_flag=True, help="changes nothing")
     words = click.Argument(["words"], nargs=-1, metavar="NAME[=VALUE]...")
     names = click.Argument(["names"], nargs=-1, required=True, metavar="NAME...")
+    edits = click.Argument(["names"], nargs=-1, metavar="[NAME]...")
     return {
         "env list": partial(_command, "list", list_values, shows),
         "env set": partial(_command, "set", set_values, words, dry),
         "env unset": partial(_command, "unset", unset_values, names, dry),
         "env edit": partial(_command, "edit", edit_values, dry),
+        "env import": partial(_command, "import", import_values, edits, dry),
+        "env ignore": partial(_command, "ignore", ignore_values, edits, dry),
     }

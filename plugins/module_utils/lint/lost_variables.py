@@ -14,12 +14,13 @@ from ..records.stored import current_record, read_records
 from ..stackfile.schema import as_mapping, pairs
 
 RULE = "env-lost"
+SHARED = "staging-shared"
 
 
 def check(engine: Engine, stack: str, document: Mapping[str, Any]) -> list[Finding]:
     """Compare a stack file with the stack's services and its last good release."""
     now = Variables.of(document)
-    if not (now.unset or now.from_files):
+    if not (now.unset or now.from_files or now.derived):
         return []
     running = {
         short_name(stack, spec["Name"]): pairs(
@@ -28,16 +29,33 @@ def check(engine: Engine, stack: str, document: Mapping[str, Any]) -> list[Findi
         for spec in (one["Spec"] for one in engine.get("/services", filters=stack_filter(stack)))
     }
     record = current_record(read_records(engine.get("/configs", filters=stack_filter(stack))))
-    if not (names := lost(document, (record or {}).get("compose") or {}, running)):
+    recorded = (record or {}).get("compose") or {}
+    if running and (names := newly_derived(document, recorded)):
+        text = f"it runs with other values than it would now get for {', '.join(names)}"
+        remedy = (
+            "If its data depends on its stack's values, list these names under `shared` in its "
+            f"entry in `stacks`. To give it new values, release once with -e skip_checks={SHARED}."
+        )
+        return [error(f"stack {stack}", text, remedy, SHARED)]
+    if not (names := lost(document, recorded, running)):
         return []
     text = f"{', '.join(names)} {'has a value' if len(names) == 1 else 'have values'} in the "
     text += "running stack, but none here"
     remedy = (
-        "If this clone lacks .env or an env_file, copy the file from whoever deployed last; or "
-        f"set the variables in the inventory. To empty one on purpose, write {names[0]}= in that "
-        f"file. To drop them, release once with -e skip_checks={RULE}."
+        "If this clone is outdated, run git pull. If it lacks .env or an env_file, copy the file "
+        "from whoever deployed last. To drop the values, release once with "
+        f"-e skip_checks={RULE}."
     )
     return [error("variables", text, remedy, RULE)]
+
+
+def newly_derived(document: Mapping[str, Any], recorded: Mapping[str, Any]) -> list[str]:
+    """Return the values that an instance has run with, and that derived ones would replace."""
+    now, before = Variables.of(document), Variables.of(recorded)
+    had = {*before.used, *as_mapping(recorded.get("secrets")), *as_mapping(recorded.get("configs"))}
+    for body in as_mapping(recorded.get("services")).values():
+        had |= pairs(as_mapping(body).get("environment")).keys()
+    return sorted(had.intersection(now.derived).difference(before.derived))
 
 
 def lost(
@@ -60,4 +78,4 @@ def lost(
             # Without a record of the files' entries, only files that supply nothing are evidence.
             expected = before.from_files.get(service, [] if supplied else old)
             found |= {name for name in expected if old.get(name) and name not in new}
-    return sorted(found)
+    return sorted(found.difference(now.removed))

@@ -143,7 +143,7 @@ def _check(where: str, given: Mapping[str, Any]) -> list[Finding]:
         findings.append(error(f"{where}.shared", "it is not a list of names", remedy))
     rules = (lint.get("errors") or []) if isinstance(lint, Mapping) else None
     if not _is_names(rules) or set(lint) - {"errors"} or set(rules or ()) - set(RULES):
-        remedy = "Write it like {errors: [staging-equal]}, with rules of docs/lint.md."
+        remedy = "Write it like {errors: [place-label]}, with rules of docs/lint.md."
         findings.append(error(f"{where}.lint", "it takes only a list of rules", remedy))
     return findings
 

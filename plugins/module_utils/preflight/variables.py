@@ -37,7 +37,7 @@ INVENTORY_VARIABLES = (
     *(name for stack in bundled.STACKS for name in stack.variables),
 )
 # The suffixes of variables that override a stack's values, as in NAME_settings.
-STACK_VARIABLES = ("settings", "images", "build_args", "secrets", "env", "env_files")
+STACK_VARIABLES = ("settings", "images", "build_args", "secrets", "env", "env_files", "env_notes")
 # Results that roles register before variables are validated; see the roles' READMEs.
 RESULTS = (
     "archive_opened",

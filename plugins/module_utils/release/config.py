@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from enum import Enum
 from typing import Any
 
+from ..dialect.supplied import Places
 from ..stackfile import objects
 from ..stackfile.routes import EDGE
 
@@ -46,6 +47,7 @@ class StackConfig:
     databases: dict[str, Any] = field(default_factory=dict)
     is_preview: bool = False  # a further instance of another stack
     recorded: int = 0
+    values_only: Places | None = None  # the running release changes only in these places
 
     # Validation.
     lint_rules: dict[str, Any] = field(default_factory=dict)
@@ -75,6 +77,11 @@ class StackConfig:
     def tag(self) -> str:
         """The release's tag as text, also if YAML has read it as a number."""
         return str(self.release_tag)
+
+    @property
+    def is_from_record(self) -> bool:
+        """Whether a recorded stack file is deployed, as it is or with today's values."""
+        return bool(self.recorded or self.values_only)
 
     @property
     def ignored_rules(self) -> list[str]:

@@ -5,18 +5,22 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from ...module_utils.model.redaction import HIDDEN, SHORTEST_ALONE
+from ...module_utils.release.values_only import without_values
 from ...module_utils.stackfile.definition import inventory_variable
+from ...module_utils.stackfile.definition_data import ENV
 from ...module_utils.stackfile.dotenv import Entry
 from ..stackfile import env_files, env_text
-from ..stackfile.env_files import EnvFile, Stored
+from ..stackfile.env_files import Stored
 from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
+from . import local_edits
 
 Texts = Mapping[str, str]  # by the files' paths from the project's root
 _PROBE = "monsterstack-probe"
@@ -40,19 +44,16 @@ class Values:
         self, stack: str, stored: Stored, given: Texts, render: Callable[[Texts], PlainStack]
     ) -> None:
         self.stack, self.stored, self.given, self._render = stack, stored, given, render
-        self._plain = render({})
-        self.files = {stored.key(file.path): file for file in self._plain.value_files}
+        self.plain = render({})
+        self.files = {stored.key(file.path): file for file in self.plain.value_files}
         # While the stack has errors, it does not name all of its files.
-        for key in stored.texts if self._plain.read.findings else ():
+        for key in stored.texts if self.plain.read.findings else ():
             self.files.setdefault(key, env_files.mounted_file(stored.root / key, stored))
 
     def text(self, key: str) -> str:
         """Return the text that releases read; that of a missing file is empty."""
         path = self.files[key].path
-        try:
-            return self.stored.read(path).decode() if self.stored.is_file(path) else ""
-        except UnicodeDecodeError:
-            raise ValueError(f"{key} is not saved as UTF-8.") from None
+        return env_files.decoded(self.stored.read(path), key) if self.stored.is_file(path) else ""
 
     def named(self, typed: str, folder: Path) -> str:
         """Return the key of a file that was typed in `folder`, or the only one to edit."""
@@ -120,14 +121,28 @@ class Values:
             names = env_text.differing_names(self.text(key), text, self.files[key].format)
         return self._checked(Change({key: text}), names)
 
+    def imported(self, texts: Texts, names: list[str]) -> Change:
+        return self._checked(Change(dict(texts)), names)
+
+    def needs_whole_release(self, texts: Texts) -> bool:
+        """Return whether new texts change more than `values_only` releases, such as a build."""
+        before, after = self.plain.read, self._render(texts).read
+        is_alike = without_values(before.document) == without_values(after.document)
+        return not is_alike or before.builds != after.builds
+
+    def changes_definition(self, texts: Texts, definition: str) -> bool:
+        """Return whether the text of definition.yml reads a variable that `texts` change."""
+        read = set(re.findall(rf"\b{ENV}\W+(?:get\W+)?(\w+)", definition))
+        return any(read.intersection(self._changed_names(key, text)) for key, text in texts.items())
+
     def describe(self, key: str, text: str) -> str:
         """Name the variables that a file's new text changes, as in `A, B in .env`, or the file."""
-        kind, names = self.files[key].format, []
+        return local_edits.describe(key, self._changed_names(key, text))
+
+    def _changed_names(self, key: str, text: str) -> list[str]:
         with suppress(ValueError):  # the old text may be invalid
-            names = (
-                env_text.differing_names(self.text(key), text, kind) if kind.has_variables else []
-            )
-        return f"{', '.join(names)} in {key}" if names else key
+            return env_text.differing_names(self.text(key), text, self.files[key].format)
+        return []
 
     def _exists(self, key: str) -> bool:
         return self.stored.is_file(self.files[key].path)
@@ -169,14 +184,14 @@ class Values:
     def _reaches(self, name: str, key: str) -> bool:
         """Return whether a variable of a file changes the stack. With errors, that is assumed."""
         probed = self._render({key: self._assigned(key, self.text(key), name, _PROBE)})
-        return bool(probed.read.findings) or _released(probed) != _released(self._plain)
+        return bool(probed.read.findings) or _released(probed) != _released(self.plain)
 
     def _assigned(self, key: str, text: str, name: str, value: str) -> str:
         file = self.files[key]
         if not file.format.has_variables:
             raise ValueError(f"{key} has no variables. Leave the name out to replace its content.")
         try:
-            return env_text.with_value(text, name, value, _formats(file))
+            return env_text.with_value(text, name, value, file.formats)
         except ValueError as problem:
             raise ValueError(f"{key}: {problem}.") from None
 
@@ -187,7 +202,7 @@ class Values:
     def _checked(self, change: Change, names: list[str]) -> Change:
         """Drop the unchanged files, reject new errors, and add the warnings about `names`."""
         change.texts = {key: text for key, text in change.texts.items() if text != self.text(key)}
-        if not self._plain.read.findings and (found := self._render(change.texts).read.findings):
+        if not self.plain.read.findings and (found := self._render(change.texts).read.findings):
             raise ValueError("\n".join(["A release would fail:", *map(str, found)]))
         for name in names:
             change.warnings += [self._overridden(name)] if name in self.given else []
@@ -211,10 +226,6 @@ class Values:
             repeats = any(len(one) >= SHORTEST_ALONE and one in (entry.value or "") for one in old)
             if repeats and not is_replaced:
                 yield f"{entry.name} ({key})"
-
-
-def _formats(file: EnvFile) -> list[Format]:
-    return [file.format, Format.RAW] if file.is_also_raw else [file.format]
 
 
 def _released(plain: PlainStack) -> object:

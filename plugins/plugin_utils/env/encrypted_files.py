@@ -76,16 +76,21 @@ def encrypted(content: Mapping[str, Any], project: Path | None = None) -> str:
     return _vault("encrypt", dumped(content), project)
 
 
+def hidden_by(path: Path) -> Path | None:
+    """Return the file group_vars/all.yml, if a new group_vars/all/ for `path` would hide it."""
+    if path.parent.parent.name != "group_vars" or path.parent.is_dir():
+        return None
+    names = (path.parent.name + ending for ending in ("", ".yml", ".yaml", ".json"))
+    return next(filter(Path.is_file, map(path.parent.with_name, names)), None)
+
+
 def check_place(path: Path) -> None:
     """Raises ValueError if a new group_vars/all/ would hide a file group_vars/all.yml."""
-    if path.parent.parent.name != "group_vars" or path.parent.is_dir():
-        return
-    for ending in ("", ".yml", ".yaml", ".json"):
-        if (file := path.parent.with_name(path.parent.name + ending)).is_file():
-            raise ValueError(
-                f"Ansible would ignore {file} beside a directory {path.parent.name}. Create "
-                f"{path.parent} and move the file into it."
-            )
+    if file := hidden_by(path):
+        raise ValueError(
+            f"Ansible would ignore {file} beside a directory {path.parent.name}. Create "
+            f"{path.parent} and move the file into it."
+        )
 
 
 def _vault(action: str, text: str, project: Path | None) -> str:
@@ -107,14 +112,26 @@ def _vault(action: str, text: str, project: Path | None) -> str:
     return done.stdout
 
 
-def _own_password(action: str) -> list[str]:
-    """Return the options for this run's password files. Raises ValueError."""
-    typed = [
+def has_password() -> bool:
+    """Return whether this run has a vault password, from a file or from a prompt."""
+    return bool(_password_sources() or _compat.cli_option("ask_vault_pass"))
+
+
+def _typed_sources() -> list[str]:
+    return [
         *(_compat.cli_option("vault_password_files") or ()),
         *(_compat.cli_option("vault_ids") or ()),
     ]
+
+
+def _password_sources() -> list[str]:
     configured = [constants.DEFAULT_VAULT_PASSWORD_FILE, *constants.DEFAULT_VAULT_IDENTITY_LIST]
-    sources = [str(one) for one in (*typed, *configured) if one]
+    return [str(source) for source in (*_typed_sources(), *configured) if source]
+
+
+def _own_password(action: str) -> list[str]:
+    """Return the options for this run's password files. Raises ValueError."""
+    typed, sources = _typed_sources(), _password_sources()
     if not sources or any(one.rpartition("@")[2] == "prompt" for one in sources):
         raise ValueError(
             "this needs the vault password in a file. Add --vault-password-file FILE, or set "

@@ -20,6 +20,8 @@ class Operation(StrEnum):
     UNSET = "unset"
     READ = "read"
     REPLACE = "replace"
+    IMPORT = "import"
+    IGNORE = "ignore"
 
 
 @dataclass(frozen=True)

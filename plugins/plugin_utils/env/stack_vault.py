@@ -7,29 +7,113 @@ from __future__ import annotations
 import fcntl
 import json
 import os
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 from ...module_utils.engine import private_files
 from ...module_utils.stackfile.definition import inventory_variable
 from ..output import printing
-from ..stackfile.env_files import PART, Stored
-from ..stackfile.selection import bytes_of
-from . import encrypted_files
+from ..stackfile import env_files
+from ..stackfile.env_files import NOTES, PART, EnvFile, Notes, Stored
+from . import encrypted_files, local_edits
+from .local_edits import Edits, LocalFiles
 
 
-def with_texts(file: Path, stack: str, stored: Stored, new: Mapping[str, str]) -> str:
-    """Return the vault file's encrypted text with `new` texts. Raises OSError and ValueError."""
-    encrypted_files.check_place(file)
-    variable, content = inventory_variable(stack, PART), encrypted_files.read(file)
-    if dict(content.get(variable) or {}) != stored.texts:
-        raise ValueError(
-            f"{variable}: {file} has just changed, or another file of the inventory overrides it. "
-            f"Run this again, or change {', '.join(new)} in that other file."
-        )
-    content[variable] = encrypted_files.literal({**stored.texts, **new})
-    return encrypted_files.encrypted(content)
+@dataclass(frozen=True)
+class StackVault:
+    """A stack's vault file. Its methods raise OSError and ValueError.
+
+    `files` are all that the stack reads. Those on the disk do not belong to an instance. The
+    password is that of the other `project`, or else this run's.
+    """
+
+    inventory: Path
+    stack: str
+    files: Sequence[EnvFile]
+    stored: Stored
+    is_instance: bool = False
+    project: Path | None = None
+
+    @property
+    def path(self) -> Path:
+        return env_files.vault_path(self.inventory, self.stack)
+
+    def local_files(self) -> LocalFiles:
+        files = () if self.is_instance else self.files
+        return LocalFiles(self.inventory, self.stack, files, self.stored)
+
+    def imported(self, edits: Edits) -> dict[str, str]:
+        """Return the vault's texts with these edits from the disk."""
+        files = {self.stored.key(file.path): file for file in self.files}
+        return {key: local_edits.imported(files[key], self.stored, edits[key]) for key in edits}
+
+    def changed(self, texts: Mapping[str, str], ignored: Edits | None = None) -> Stored:
+        """Return the vault's content with new `texts`. `ignored` edits stay on the disk."""
+        stored = self.stored
+        separate, removed = dict(stored.notes.separate), set(stored.notes.removed)
+        own = {key: text for key, text in stored.texts.items() if key not in stored.borrowed}
+        after = Stored(stored.root, {**own, **texts})
+        on_disk = replace(self, stored=after).local_files().differences()
+        for key, (before, new) in self._digests(texts).items():
+            removed = (removed | (before.keys() - new.keys())) - (new.keys() - before.keys())
+            separate[key] = [*separate.get(key, ()), *local_edits.differing(before, new)]
+        for key in {*texts, *(ignored or ())}:
+            # All clones have a committed file alike, so the vault holds the answers about it.
+            if not env_files.is_kept_from_git(stored.root / key, stored.root):
+                names = [*separate.get(key, ()), *(ignored or {}).get(key, ())]
+                separate[key] = [name for name in names if name in on_disk.get(key, ())]
+        separate = {key: sorted(set(names)) for key, names in separate.items() if names}
+        return replace(after, notes=Notes({} if self.is_instance else separate, sorted(removed)))
+
+    def store(self, texts: Mapping[str, str], ignored: Edits | None = None) -> Stored:
+        """Write what `changed` returns, and return it. No env file on the disk changes."""
+        after, ignored = self.changed(texts, ignored), ignored or {}
+        answered = {key: local_edits.differing(*both) for key, both in self._digests(texts).items()}
+        unanswered = {
+            key: [
+                name
+                for name in names
+                if name not in (*answered.get(key, ()), *ignored.get(key, ()))
+            ]
+            for key, names in self.local_files().edits().items()
+        }
+        if after != self.stored:
+            write(self.path, self._encrypted(after))
+        replace(self, stored=after).local_files().remember(unanswered)
+        return after
+
+    def _digests(
+        self, texts: Mapping[str, str]
+    ) -> dict[str, tuple[dict[str, str], dict[str, str]]]:
+        """Return the values that releases read now and those of `texts`, by file."""
+        stored, result = self.stored, {}
+        for file in self.files:
+            if (key := stored.key(file.path)) not in texts:
+                continue
+            before, new = {}, local_edits.digests(key, texts[key].encode(), file.format)
+            with suppress(OSError, ValueError):  # the new text may add or correct the file
+                before = local_edits.digests(key, stored.read(file.path), file.format)
+            result[key] = before, new
+        return result
+
+    def _encrypted(self, after: Stored) -> str:
+        encrypted_files.check_place(self.path)
+        content, stored = encrypted_files.read(self.path, self.project), self.stored
+        variable = inventory_variable(self.stack, PART)
+        elsewhere = {*stored.derived, *stored.borrowed}
+        known = {key: text for key, text in stored.texts.items() if key not in elsewhere}
+        if dict(content.get(variable) or {}) != known:
+            raise ValueError(
+                f"{variable}: {self.path} has just changed, or another file of the inventory "
+                "overrides it. Run this again, or make the change in that other file."
+            )
+        content[variable] = encrypted_files.literal(after.texts)
+        notes = inventory_variable(self.stack, NOTES)
+        if after.notes != Notes() or notes in content:
+            content[notes] = encrypted_files.literal(asdict(after.notes))
+        return encrypted_files.encrypted(content, self.project)
 
 
 @contextmanager
@@ -53,15 +137,15 @@ def write(path: Path, text: str) -> None:
     path.chmod(mode)
 
 
-def note_for_this_run(stack: str, paths: Mapping[str, Path]) -> None:
-    """Note the files that this run has stored, because Ansible has already read the vault."""
-    _note(stack).write_text(json.dumps({key: str(path) for key, path in paths.items()}), "utf-8")
+def note_for_this_run(stack: str, stored: Stored) -> None:
+    """Note what this run has stored, because Ansible has already read the vault."""
+    content = {PART: dict(stored.texts), NOTES: asdict(stored.notes)}
+    private_files.write(_note(stack), json.dumps(content))
 
 
-def stored_in_this_run(stack: str) -> dict[str, str]:
-    """Return the texts of the files that `note_for_this_run` got. Raises OSError."""
-    paths = json.loads(_note(stack).read_bytes()) if _note(stack).exists() else {}
-    return {key: bytes_of(Path(path)).decode() for key, path in paths.items()}
+def stored_in_this_run(stack: str) -> dict[str, object]:
+    """Return what `note_for_this_run` got, by the endings of the variables. Raises OSError."""
+    return json.loads(_note(stack).read_bytes()) if _note(stack).exists() else {}
 
 
 def _note(stack: str) -> Path:

@@ -44,6 +44,13 @@ def as_typed(text: str) -> str:
     return COMMAND.sub(complete, text)
 
 
+def env_options(stack: str) -> str:
+    """Return the options that give `monsterstack env` a stack of this run's inventory."""
+    invocation = Invocation.current()
+    inventories = [word for path in _inventories() for word in ("-i", _short(path))]
+    return shlex.join(["--stack", stack, *(invocation.access if invocation else inventories)])
+
+
 def _inventories() -> list[str]:
     """Return the inventories passed with -i, without the configured default."""
     found = _compat.cli_option("inventory") or ()

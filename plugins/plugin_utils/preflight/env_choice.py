@@ -1,83 +1,101 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask which copy to release, if an env file on the disk differs from the vault's."""
+"""Ask whether production gets the edits of the env files on the disk."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
-from ansible.errors import AnsibleOptionsError, AnsiblePromptInterrupt, AnsiblePromptNoninteractive
+from ansible.errors import AnsibleOptionsError
 from ansible.utils.display import Display
 
 from ...module_utils.model.findings import Finding
 from ...module_utils.model.run import flag
-from ..env import stack_vault
-from ..output import printing
-from ..output.subcommands import Invocation
-from ..release.stack_inputs import stored_files
-from ..stackfile import env_files
-from ..stackfile.selection import bytes_of
-from .context import Context
+from ..env import local_edits, stack_vault
+from ..env.local_edits import RULE, Edits
+from ..env.stack_vault import StackVault
+from ..output import printing, questions
+from ..output.advice import env_options
+from ..release.stack_inputs import as_data
+from ..release.stack_reader import stored_files
+from .context import Context, Stacks
+from .skip_checks import is_return, skip_checks
 
-QUESTION = (
-    "{where}: {problem}.\n"
-    "The vault may have a colleague's newer values; 'disk' replaces its copy with your file.\n"
-    "Which do you want to release? [vault]/disk: "
-)
-ANSWERS = {"": False, "v": False, "vault": False, "disk": True}
-# A pipeline may have a terminal too. After these seconds, the release uses the vault's copy.
-PATIENCE = 120
+QUESTION = "{} has changed on the disk. Does production get that change? [yes/no]"
+ANSWERS = {"y": True, "yes": True, "n": False, "no": False}
+# These operations release the working tree; site.yml has no name.
+RELEASES = ("", "rolling_update")
 
 
-def ask(display: Display, context: Context, stacks: Mapping[str, Mapping[str, Any]]) -> bool:
-    """Ask which copies to release, once in a run. Return whether the vault has changed.
+def settled(display: Display, context: Context) -> tuple[Stacks, list[Finding]]:
+    """Return the run's stacks after the answers, and the errors of the edits without one.
 
-    Raises AnsibleOptionsError.
+    A lint gets these errors as remarks. Raises what Context.resolve raises.
     """
-    found = {name: env_files.differences(inputs) for name, inputs in stacks.items()}
-    values, invocation = context.values, Invocation.current()
-    if not any(found.values()) or not flag(values, "survey_release") or context.from_record:
-        return False
-    if flag(values, "ansible_check_mode") or (invocation and invocation.yes):
-        return False
-    if (asked := printing.run_file("asked-env")).exists():
-        return False
-    asked.touch()
-    chosen = {
-        name: [f.where for f in own if _takes_disk(display, f)] for name, own in found.items()
-    }
-    for name in filter(chosen.get, chosen):
+    stacks, values = context.resolve(), context.values
+    lints = flag(values, "survey_lint") or values.get("release_do") == "lint"
+    if not (lints or _releases_files(context)):
+        return stacks, []
+    is_dry, has_changed, errors = flag(values, "ansible_check_mode"), False, []
+    for vault in _vaults(context, stacks):
         try:
-            file = _store(context, stacks[name], chosen[name])
+            local = vault.local_files()
+            edits = local.edits()
+            if not is_dry:
+                local.remember(edits)
+            if edits and not (lints or is_dry):
+                unanswered = _ask(display, vault, edits)
+                has_changed, edits = has_changed or unanswered != edits, unanswered
         except (OSError, ValueError) as problem:
-            why = "it is not saved as UTF-8" if isinstance(problem, UnicodeError) else problem
-            raise AnsibleOptionsError(f"{', '.join(chosen[name])} was not stored: {why}") from None
-        printing.say(display, f"{file} now has {', '.join(chosen[name])}. Commit and push it.")
-    return any(chosen.values())
+            raise AnsibleOptionsError(f"the values of {vault.stack}: {problem}") from None
+        findings = local_edits.findings(edits, local.problems, env_options(vault.stack))
+        if lints:
+            stacks[vault.stack]["remarks"] += as_data(findings, "level", "rule")
+        else:
+            errors += findings
+    return context.resolve() if has_changed else stacks, errors
 
 
-def _takes_disk(display: Display, found: Finding) -> bool:
-    question, answer = QUESTION.format(where=found.where, problem=found.problem), "?"
-    while answer.strip() not in ANSWERS:
-        try:
-            answer = display.prompt_until(question, seconds=PATIENCE).decode(errors="replace")
-        except AnsiblePromptNoninteractive:
-            return False
-        except AnsiblePromptInterrupt:
-            raise AnsibleOptionsError("The release was cancelled.") from None
-    return ANSWERS[answer.strip()]
+def _releases_files(context: Context) -> bool:
+    values = context.values
+    return (
+        flag(values, "survey_release")
+        and values.get("survey_operation", "") in RELEASES
+        and not (is_return(values) or context.from_record or flag(values, "values_only"))
+        and RULE not in skip_checks(values.templar, values.raw)
+    )
 
 
-def _store(context: Context, stack: Mapping[str, Any], keys: list[str]) -> Path:
-    """Copy files from the disk into the vault, and return its file."""
-    name = stack["name"]
-    stored = stored_files(context.beside(stack=name).values.templar, stack)
-    inventory = context.values.of_host(context.run.managers[0])["inventory_dir"]
-    file, paths = env_files.vault_path(Path(inventory), name), {k: stored.root / k for k in keys}
-    with stack_vault.locked(stored.root):
-        texts = {key: bytes_of(path).decode() for key, path in paths.items()}
-        stack_vault.write(file, stack_vault.with_texts(file, name, stored, texts))
-    stack_vault.note_for_this_run(name, paths)
-    return file
+def _vaults(context: Context, stacks: Stacks) -> Iterator[StackVault]:
+    """Yield the vaults of the stacks whose files on the disk must be compared."""
+    for name, inputs in stacks.items():
+        is_instance = name != Path(inputs["folder"]).name
+        if is_instance or not inputs["files"] or RULE in (inputs["lint"].get("ignore") or ()):
+            continue
+        own = context.beside(stack=name, __stack=name)
+        stored = stored_files(own.values.templar, inputs)
+        if stored.texts:
+            inventory = context.values.of_host(context.run.managers[0])["inventory_dir"]
+            yield StackVault(Path(inventory), name, own.read(inputs).value_files, stored)
+
+
+def _ask(display: Display, vault: StackVault, edits: Edits) -> dict[str, list[str]]:
+    """Ask about each file, store the answers, and return the edits without one."""
+    imported, ignored, unanswered = {}, {}, {}
+    for key, names in edits.items():
+        question = QUESTION.format(local_edits.describe(key, names))
+        answer = questions.choose(display, question, ANSWERS)
+        if answer is None:
+            unanswered[key] = names
+        elif ANSWERS[answer]:
+            imported[key] = names
+        else:
+            ignored[key] = names
+    if imported or ignored:
+        with stack_vault.locked(vault.stored.root):
+            stored = vault.store(vault.imported(imported), ignored)
+        stack_vault.note_for_this_run(vault.stack, stored)
+        if stored != vault.stored:
+            printing.say(display, f"Commit and push {stored.key(vault.path)}.")
+    return unanswered

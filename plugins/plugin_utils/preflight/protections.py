@@ -34,7 +34,7 @@ from ...module_utils.stackfile.definition_data import Definition
 from .. import _compat
 from ..backup.setup import FOR_POSTGRES
 from ..databases import postgres
-from ..release import stack_inputs
+from ..release import stack_reader
 from ..runtime.tags import selects
 from ..runtime.variables import Variables
 from ..runtime.vocabulary import COLLECTION
@@ -150,7 +150,7 @@ class Protections:
         defaults: Mapping[str, Any] = {}
         if protection.key:
             stack, templar = self._context.stacks[part], self._values.templar
-            env = stack_inputs.of_inventory(templar, part, ("env",))[0].get("env", {})
+            env = stack_reader.of_inventory(templar, part, ("env",))[0].get("env", {})
             given = plain_stacks.given_values(postgres.completed_env(templar, stack, env), "")[0]
             defaults = plain_stacks.values_of(stack["folder"], Definition(), {})
             if name not in defaults:

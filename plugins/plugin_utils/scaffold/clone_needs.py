@@ -26,7 +26,7 @@ MANY = 4
 
 def report(stack: str, plain: PlainStack, stored: Stored) -> list[str]:
     """Return the lines about a stack for export_credentials.yml. `stored` is the new vault."""
-    lines = [f"Warning: {one}" for one in env_files.check_copies(stack, plain.value_files, stored)]
+    lines = []
     if lacking := lacking_files(stack, plain, stored):
         lines.append(
             f"Warning: a clone also needs these files of {stack}, which git ignores and a release "

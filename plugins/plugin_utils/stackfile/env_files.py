@@ -16,18 +16,17 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any
 
 from ...module_utils.dialect.files import Interpolation
 from ...module_utils.dialect.includes import Project
-from ...module_utils.model.findings import Finding, error, warning
+from ...module_utils.model.findings import Finding, error
 from ...module_utils.stackfile.schema import as_list, as_mapping
 from . import env_text
 from .env_text import Format
 from .selection import bytes_of
 
 PART = "env_files"
-DIFFERS = "env-vault"
+NOTES = "env_notes"
 
 
 @dataclass(frozen=True)
@@ -36,19 +35,51 @@ class EnvFile:
     format: Format
     is_also_raw: bool = False  # a .env that `env_file` names too, where quotes stay
 
+    @property
+    def formats(self) -> list[Format]:
+        return [self.format, Format.RAW] if self.is_also_raw else [self.format]
+
+
+@dataclass(frozen=True)
+class Notes:
+    """NAME_env_notes: what all clones must know about the changes to the vault's texts.
+
+    `separate` has, by file, the variables that a copy on a disk may have with another value.
+    `removed` are the variables that a user has taken out on purpose.
+    """
+
+    separate: dict[str, list[str]] = field(default_factory=dict)
+    removed: list[str] = field(default_factory=list)
+
+    @classmethod
+    def of(cls, given: object) -> Notes:
+        notes = as_mapping(given)
+        separate = as_mapping(notes.get("separate")).items()
+        return cls(
+            {str(key): list(map(str, as_list(names))) for key, names in separate},
+            list(map(str, as_list(notes.get("removed")))),
+        )
+
 
 @dataclass(frozen=True)
 class Stored:
-    """The texts of NAME_env_files, by their paths from `root`, the folder above stacks/."""
+    """The texts of NAME_env_files, by their paths from `root`, the folder above stacks/.
+
+    An instance's vault file lacks some of these. Each run makes the `derived` ones anew, with other
+    values than production's for the listed names. The `borrowed` files are read as they are.
+    """
 
     root: Path = Path("/")
     texts: Mapping[str, str] = field(default_factory=dict)
+    notes: Notes = field(default_factory=Notes)
+    derived: Mapping[str, list[str]] = field(default_factory=dict)
+    borrowed: Collection[str] = ()
 
     @classmethod
-    def of(cls, folder: str | Path, given: object) -> Stored:
+    def of(cls, folder: str | Path, given: object, notes: object = None) -> Stored:
         """Read the variable for the stack in `folder`. `check_variable` reports other values."""
         texts = {str(k): str(v) for k, v in as_mapping(given).items() if isinstance(v, str)}
-        return cls(Path(os.path.abspath(folder)).parent.parent, texts)
+        return cls(Path(os.path.abspath(folder)).parent.parent, texts, Notes.of(notes))
 
     def key(self, path: str | Path) -> str:
         return os.path.relpath(path, self.root)
@@ -58,6 +89,14 @@ class Stored:
 
     def is_file(self, path: str | Path) -> bool:
         return self.has(path) or os.path.isfile(path)
+
+    def files_of(
+        self, document: Mapping[str, object], section: str, beside: Path
+    ) -> dict[str, str]:
+        """Return the files of a stack file's `secrets` or `configs`, by their names."""
+        bodies = as_mapping(document.get(section)).items()
+        files = {name: as_mapping(body).get("file") for name, body in bodies}
+        return {name: self.key(beside / str(file)) for name, file in files.items() if file}
 
     def read(self, path: Path) -> bytes:
         """Return the stored text, or else the file's content. Raises OSError."""
@@ -114,39 +153,13 @@ def mounted_file(path: Path, stored: Stored) -> EnvFile:
 
 
 def differing(files: Sequence[EnvFile], stored: Stored) -> list[str]:
-    """Return the files that the disk has with another text than the vault."""
-    found = []
-    for path in (file.path for file in files if stored.has(file.path)):
+    """Return the files that the disk has with another text than the vault. Raises ValueError."""
+    keys = []
+    for file in (file for file in files if stored.has(file.path)):
+        key = stored.key(file.path)
         with suppress(OSError):
-            found += [stored.key(path)] if bytes_of(path) != stored.read(path) else []
-    return found
-
-
-def check_copies(stack: str, files: Sequence[EnvFile], stored: Stored) -> list[Finding]:
-    """Warn of each file whose values on the disk would not be released."""
-    remedy = (
-        f"To release a new value, run `monsterstack env set --stack {stack}` with its name. If "
-        f"the file is outdated or only for local use, add {DIFFERS} to lint.ignore."
-    )
-    found = []
-    for file in (one for one in files if differing([one], stored)):
-        key, detail = stored.key(file.path), ""
-        with suppress(OSError, ValueError):
-            texts = bytes_of(file.path).decode(), stored.texts[key]
-            if file.format.has_variables:
-                if not (names := env_text.differing_names(*texts, file.format)):
-                    continue
-                detail = f" in {', '.join(names)}"
-        text = f"it differs from the vault's copy{detail}, and releases read the vault's"
-        found.append(warning(key, text, remedy, DIFFERS))
-    return found
-
-
-def differences(inputs: Mapping[str, Any]) -> list[Finding]:
-    """Return a resolved stack's findings of `check_copies`. A rollback reads none of the files."""
-    if inputs.get("recorded") or DIFFERS in (as_mapping(inputs.get("lint")).get("ignore") or ()):
-        return []
-    return [Finding.from_json(one) for one in inputs.get("remarks", ()) if one["rule"] == DIFFERS]
+            keys += [key] if storable_text(file) != stored.texts[key] else []
+    return keys
 
 
 def kept_from_git(paths: Collection[Path], root: Path) -> list[Path]:
@@ -184,12 +197,22 @@ def is_kept_from_git(path: Path, root: Path) -> bool:
     return bool(kept_from_git([path], root))
 
 
+def decoded(content: bytes, name: str) -> str:
+    """Return the text of a file with variables. Raises ValueError."""
+    try:
+        return content.decode("utf-8-sig")
+    except UnicodeDecodeError:
+        raise ValueError(f"{name} is not saved as UTF-8.") from None
+
+
 def storable_text(file: EnvFile) -> str | None:
     """Return a file's text, or None for what the vault cannot hold: binary data and programs.
 
-    Raises OSError.
+    Raises OSError, and ValueError for variables that are not UTF-8.
     """
     content = bytes_of(file.path)
+    if file.format.has_variables:
+        return decoded(content, file.path.name)
     is_program = file.format is Format.TEXT and os.stat(file.path).st_mode & stat.S_IXUSR
     with suppress(UnicodeDecodeError):
         return None if is_program else content.decode()

@@ -8,7 +8,7 @@ import os
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ...module_utils.model.findings import Finding, error, warning
+from ...module_utils.model.findings import Finding, error
 from ...module_utils.preflight.stacks import Listed
 from ...module_utils.stackfile import compose, mounts
 from ...module_utils.stackfile.definition_data import Definition
@@ -38,39 +38,46 @@ def with_domain(definition: Definition, domain: str) -> Definition:
 
 
 def check(
-    instance: Listed, plain: PlainStack, stored: Stored, inherited: Collection[str]
+    instance: Listed,
+    plain: PlainStack,
+    stored: Stored,
+    inherited: Collection[str],
+    state: Mapping[str, Any],
 ) -> list[Finding]:
-    """Report the values and the data that an instance gets from its stack.
+    """Reject the values and the data that an instance would get from its stack.
 
-    `inherited` are the variables of .env that the inventory does not set for the instance. Only an
-    instance with a domain or env files of its own is rejected: earlier ones keep what they have.
+    `inherited` are the variables of .env that the inventory does not set for the instance. `state`
+    is the summary of its releases: a running service keeps the data that it has.
     """
     name, origin = instance.name, instance.folder
     paths = [file.path for file in plain.env_files[0 if inherited else 1 :]]
     shared = [stored.key(path) for path in paths if os.path.isfile(path) and not stored.has(path)]
-    shared = [key for key in shared if key not in instance.shared]
+    shared = [key for key in shared if key not in (*instance.shared, *stored.borrowed)]
     text = f"it gets the values of {origin} in {', '.join(shared)}"
     command = f"ansible-playbook playbooks/add_staging.yml -e stack={origin} -e new_stack={name}"
-    if not (stored.texts or instance.domain):
-        remedy = f"An instance that has no data yet gets values of its own with: {command}"
-        return [warning(f"stack {name}", text, remedy, "env-shared")] if shared else []
     found = [error(f"stack {name}", text, f"Give it its own: {command}", RULE)] if shared else []
     remedy = (
         f"Write it with a variable, and give that a value with {name} in it: monsterstack env set. "
-        f"If both may write to it, list it under `shared` in the entry of {name} in `stacks`."
+        f"If both may use it, list it under `shared` in the entry of {name} in `stacks`."
     )
     for service, place in _shared_data(name, plain.read.document):
-        text = f"it writes to {place}, which may hold the data of {origin}"
-        if place not in instance.shared:
+        text = f"it mounts {place}, which may hold the data of {origin}"
+        running = as_mapping(as_mapping(state.get("running")).get(service))
+        if place not in instance.shared and not _has_mounted(running, place):
             found.append(error(f"service {service}", text, remedy, RULE))
     return found
 
 
+def _has_mounted(running: Mapping[str, Any], place: str) -> bool:
+    """Return whether a service runs with a place. Its state names volumes, and no folders."""
+    return "volumes" in running if "/" in place else place in running.get("volumes", {}).values()
+
+
 def _shared_data(stack: str, document: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    """Yield (service, volume or folder) for writable data whose name lacks the stack's."""
+    """Yield (service, volume or folder) for the data whose name lacks the stack's."""
     parsed = compose.parse(document)
     for name, service in parsed.services.items():
-        for volume in (one for one in service.volumes if one.source and not one.read_only):
+        for volume in (one for one in service.volumes if one.source):
             places = [volume.source] if volume.kind == "bind" else []
             if volume.kind == "volume":
                 body = as_mapping(parsed.volumes.get(volume.source))

@@ -16,13 +16,13 @@ from ...module_utils.stackfile import routes
 from ...module_utils.stackfile.dotenv import read_dotenv
 from ...module_utils.stackfile.postgres_proxy import MEMBERS_NETWORK, PROXY
 from ...module_utils.stackfile.schema import as_list, as_mapping, networks_of, pairs, source_of
+from ..env import secret_marks
+from ..env.derived_values import UNSET
+from ..env.secret_marks import Marks
 from ..stackfile import env_files
 from ..stackfile.env_files import Stored
 from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
-from . import secret_marks
-from .secret_marks import Marks
-from .values import UNSET
 
 # A shorter secret, such as "postgres", also occurs in other values by chance.
 SHORTEST_INSIDE = 12

@@ -13,16 +13,16 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ...module_utils.model import bundled
-from ...module_utils.model.findings import Finding, warning
+from ...module_utils.model.findings import Finding, error
 from ...module_utils.preflight.stacks import LIST, Listed
 from ...module_utils.stackfile.definition import VARIABLE, inventory_variable
-from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.schema import as_mapping
+from ..env.instance_files import shared_names
 from ..release.resolved_stack import ResolvedStack
-from ..release.stack_inputs import as_data, stored_files, with_env
-from ..release.stack_reader import read_stack
-from ..stackfile import env_text, instances
-from ..stackfile.selection import content_of, defined, entry_of, listed_stacks
+from ..release.stack_inputs import as_data
+from ..release.stack_reader import of_inventory, read_stack, route_hosts, stored_files
+from ..stackfile import env_text
+from ..stackfile.selection import content_of, listed_stacks
 from .comparison import Kind, Rendered, compare
 
 RULE = "staging-equal"
@@ -45,7 +45,7 @@ def additions(loader: DataLoader, templar: Templar, stack: ResolvedStack) -> dic
     added: dict[str, Any] = {}
     if entry.errors:
         added["lint"] = {**stack.lint, "errors": [*(stack.lint.get("errors") or ()), *entry.errors]}
-    is_instance = entry.name != entry.folder and entry.folder in listed
+    is_instance = entry.name != entry.folder
     is_bundled = entry.folder in {one.name for one in bundled.STACKS}
     if is_instance and stack.files and not (stack.errors or is_bundled):
         found = _check(loader, templar, stack, entry)
@@ -61,7 +61,8 @@ def _check(
         staging, production = (_rendered(loader, templar, stack, one) for one in (name, origin))
         if production.plain.read.findings:
             # Staging often gets a new required variable first.
-            lacking = dict.fromkeys(_names(staging) - _names(production), "1")
+            own = as_mapping(of_inventory(templar, name, ("env",))[0].get("env"))
+            lacking = dict.fromkeys({*_names(staging), *own} - _names(production), "1")
             variable = inventory_variable(origin, "env")
             given = as_mapping(templar.available_variables.get(variable))
             completed = {**templar.available_variables, variable: {**lacking, **given}}
@@ -73,19 +74,20 @@ def _check(
     if not production or production.plain.read.findings:
         text = f"it cannot be compared with {origin}, whose files have errors"
         remedy = f"To see them, run: ansible-playbook playbooks/lint.yml -e stack={origin}"
-        yield warning(where, text, remedy, RULE)
+        yield error(where, text, remedy, RULE)
         return
     found = compare(staging, production)
     written = as_mapping(content_of(loader, stack.file)[VARIABLE].get("secrets"))
     found.setdefault(Kind.SECRET, []).extend(_equal_secrets(written, templar, entry))
+    shared = shared_names(entry.shared, staging.plain, staging.stored)
     for kind, every in found.items():
-        if names := [one for one in every if one not in entry.shared]:
+        if names := [one for one in every if one not in shared]:
             text = f"it has {kind.value} in common with {origin}: {', '.join(names)}"
             remedy = (
                 f"{REMEDIES[kind].format(name)} If that is intended, list the name under `shared` "
                 f"in the entry of {name} in `{LIST}`."
             )
-            yield warning(where, text, remedy, RULE)
+            yield error(where, text, remedy, RULE)
 
 
 def _rendered(loader: DataLoader, templar: Templar, stack: ResolvedStack, name: str) -> Rendered:
@@ -95,9 +97,7 @@ def _rendered(loader: DataLoader, templar: Templar, stack: ResolvedStack, name: 
     own = templar.copy_with_new_env(available_variables=names)
     located = {"name": name, "folder": stack.folder, "file": stack.file}
     plain = read_stack(loader, own, located, stack.tag_from.get("value"))
-    written = defined(loader, with_env(own, located, content)[0], stack.file, ["routes"])
-    routes = instances.with_domain(Definition.of(written), entry_of(name, own).domain).routes
-    hosts = [str(host) for route in routes if (host := as_mapping(route).get("host"))]
+    hosts = route_hosts(loader, own, located)
     supplied = [*stack.secrets, *stack.derived_secrets]
     return Rendered(name, plain, stored_files(own, located), hosts, supplied)
 

@@ -8,6 +8,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.stack
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.derived_values import Deriver
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_env.comparison import (
@@ -15,7 +16,6 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_env.com
     Rendered,
     compare,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_env.values import Deriver
 
 SECRET, ADDRESS = Kind.SECRET, Kind.ADDRESS
 

@@ -16,15 +16,15 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.defin
     Definition,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.dotenv import read_dotenv
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.derived_values import (
+    Deriver,
+    as_dotenv,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import (
     instances,
     plain_stacks,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.staging_env.values import (
-    Deriver,
-    as_dotenv,
-)
 from tests.unit.release import test_recordings as recordings
 from tests.unit.scaffold.test_addition import rendered, run
 from tests.unit.scaffold.test_compose_project import plan, write

@@ -2,17 +2,19 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Derive a staging instance's values from production's, without its secrets and its other systems.
 
-Names and shapes decide, and in doubt a value is left empty. lint.py judges the result.
+Names and shapes decide, and in doubt a value is left empty. staging_env/lint.py judges the result.
 """
 
 from __future__ import annotations
 
 import base64
+import hashlib
 import re
 import secrets
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from enum import Enum
+from functools import partial
 
 from . import secret_marks
 
@@ -50,13 +52,18 @@ class Origin(Enum):
 
 @dataclass
 class Deriver:
-    """`hosts` are production's route hosts, and `compose` is the text of its Compose files."""
+    """`hosts` are production's route hosts, and `compose` is the text of its Compose files.
+
+    The `shared` variables keep production's values. One `key` always gives the same new secrets.
+    """
 
     stack: str
     domain: str
     hosts: Collection[str]
     services: Collection[str]
     compose: str = ""
+    shared: Collection[str] = ()
+    key: str = field(default_factory=lambda: secrets.token_hex(32), repr=False)
     origins: dict[str, Origin] = field(default_factory=dict)
     # Production's secrets and their replacements. Secrets that were equal stay equal.
     _secrets: dict[str, str] = field(default_factory=dict)
@@ -64,10 +71,10 @@ class Deriver:
     def learn(self, production: Mapping[str, str], staging: Mapping[str, str]) -> None:
         """Note the secrets of one file, and what `staging` already has for them."""
         for name, value in production.items():
-            if self._is_secret(name, value) and name in staging:
-                self._secrets[value] = staging[name]
+            if self._is_secret(name, value) and (name in staging or name in self.shared):
+                self._secrets[value] = staging.get(name, value)
             elif self._is_secret(name, value) and _is_own(name) and not self._is_spelt(value):
-                self._secrets[value] = self._secrets.get(value) or _like(value)
+                self._secrets[value] = self._secrets.get(value) or self._like(name, value)
             elif self._is_secret(name, value) and not _is_own(name):
                 self._secrets.setdefault(value, "")
 
@@ -91,6 +98,8 @@ class Deriver:
 
     def _value(self, name: str, value: str) -> str:
         key = name.upper()
+        if name in self.shared:
+            return value
         if key == "COMPOSE_PROJECT_NAME":
             return self.stack
         if self._is_secret(name, value):
@@ -112,35 +121,25 @@ class Deriver:
         has_secret = bool(_RANDOM.search(rest) or _INLINE_SECRET.search(rest))
         has_secret = has_secret or any(len(one) >= 12 and one in rest for one in self._secrets)
         has_secret = has_secret or any(one in rest for one in marks.secrets)
-        return "" if has_secret or set(hosts) - own else _URL.sub(self._with_password, value)
+        if has_secret or set(hosts) - own:
+            return ""
+        return _URL.sub(partial(self._with_password, name), value)
 
-    def _with_password(self, url: re.Match[str]) -> str:
+    def _like(self, name: str, value: str) -> str:
+        """Return a new secret. Frameworks check the length of keys, so a long one keeps its own."""
+        stream = hashlib.shake_256(f"{self.key} {self.stack} {name}".encode())
+        if value.startswith("base64:"):  # Laravel's APP_KEY
+            return f"base64:{base64.b64encode(stream.digest(32)).decode()}"
+        length = max(len(value), 32)
+        return stream.hexdigest(length)[:length]
+
+    def _with_password(self, name: str, url: re.Match[str]) -> str:
         old = url["password"]
         if not old or self._is_spelt(old):
             return url[0]
-        new = self._secrets[old] = self._secrets.get(old) or _like(old)
+        new = self._secrets[old] = self._secrets.get(old) or self._like(name, old)
         return url[0].replace(f":{old}@", f":{new}@")
 
 
 def _is_own(name: str) -> bool:
     return bool(_OWN.search(name.upper()) and not _ISSUED.search(name.upper()))
-
-
-def _like(value: str) -> str:
-    """Return a random secret. Frameworks check the length of keys, so a long one keeps its own."""
-    if value.startswith("base64:"):  # Laravel's APP_KEY
-        return f"base64:{base64.b64encode(secrets.token_bytes(32)).decode()}"
-    length = max(len(value), 32)
-    return secrets.token_hex(length)[:length]
-
-
-def as_dotenv(values: Mapping[str, str], is_raw: bool = False) -> str:
-    """Return the text of an env file. A raw one has no quotes."""
-
-    def written(value: str) -> str:
-        if is_raw or re.fullmatch(r"[\w@%+=:,./*-]*", value):
-            return value
-        escaped = re.sub(r'[\\"$]', r"\\\g<0>", value).replace("\n", "\\n").replace("\r", "\\r")
-        return f'"{escaped}"'
-
-    return "".join(f"{name}={written(value)}\n" for name, value in values.items())

@@ -1,0 +1,192 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find the edits of a clone's env files that may be meant for production.
+
+The vault has production's values, and the disk has the laptop's. Each clone remembers how the two
+last compared, so that a change in the vault never looks like an edit on the disk.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+from collections.abc import Collection, Iterable, Mapping
+from contextlib import suppress
+from dataclasses import asdict, dataclass
+from pathlib import Path
+
+from ...module_utils.engine import private_files
+from ...module_utils.model.findings import Finding, error
+from ..stackfile import env_files, env_text
+from ..stackfile.env_files import EnvFile, Stored
+from ..stackfile.env_text import Format
+from ..stackfile.selection import bytes_of
+
+RULE = "env-vault"
+# Ansible skips this folder of the inventory, and builds leave group_vars out.
+FOLDER = "group_vars/.env-baselines"
+
+Digests = Mapping[str, str]  # of a file's values, by their names
+Edits = Mapping[str, list[str]]  # the variables' names, by file
+
+
+@dataclass(frozen=True)
+class Baseline:
+    """A file on the disk as the last run saw it. The values in `own` differed from production's."""
+
+    digests: dict[str, str]
+    own: list[str]
+
+
+def digests(key: str, content: bytes, kind: Format) -> dict[str, str]:
+    """Return the digests of a file's values. A file without variables is one value, named `key`.
+
+    Raises ValueError.
+    """
+    if not kind.has_variables:
+        return {key: hashlib.sha256(content).hexdigest()}
+    text = env_files.decoded(content, key)
+    try:
+        values = env_text.templates(text, kind)
+    except ValueError as problem:
+        raise ValueError(f"{key}: {problem}.") from None
+    return {
+        name: hashlib.sha256(json.dumps([name, value]).encode()).hexdigest()
+        for name, value in values.items()
+    }
+
+
+def differing(first: Digests, second: Digests) -> list[str]:
+    return [name for name in {**first, **second} if first.get(name) != second.get(name)]
+
+
+def edited(
+    disk: Digests, production: Digests, baseline: Baseline | None, separate: Collection[str]
+) -> list[str]:
+    """Return the values that were added on the disk, or that have left production's value.
+
+    Without a baseline, each difference counts unless the vault lists it as `separate`.
+    """
+    names = differing(disk, production)
+    if baseline is None:
+        return [name for name in names if name not in separate]
+    before = baseline.digests
+    own = {name for name in baseline.own if before.get(name) not in (None, production.get(name))}
+    return [name for name in names if disk.get(name) != before.get(name) and name not in own]
+
+
+def next_baseline(disk: Digests, production: Digests, unanswered: Collection[str]) -> Baseline:
+    """Return a baseline against which only the `unanswered` values count as edited."""
+    seen = {name: digest for name, digest in disk.items() if name not in unanswered}
+    seen |= {name: digest for name, digest in production.items() if name in unanswered}
+    return Baseline(seen, [name for name in differing(disk, production) if name not in unanswered])
+
+
+class LocalFiles:
+    """The files on the disk that have a copy in the vault. A missing file has no edits.
+
+    `problems` says why a file cannot be compared.
+    """
+
+    def __init__(
+        self, inventory: Path, stack: str, files: Iterable[EnvFile], stored: Stored
+    ) -> None:
+        self._path, self._stored = inventory / FOLDER / f"{stack}.json", stored
+        self._compared: dict[str, tuple[Digests, Digests]] = {}
+        self.problems: list[str] = []
+        for file in files:
+            if not (stored.has(file.path) and os.path.isfile(file.path)):
+                continue
+            key = stored.key(file.path)
+            try:
+                disk = digests(key, bytes_of(file.path), file.format)
+            except (OSError, ValueError) as problem:
+                self.problems.append(str(problem))
+                continue
+            with suppress(ValueError):  # the stack's reader reports an invalid text in the vault
+                self._compared[key] = disk, digests(key, stored.read(file.path), file.format)
+
+    def differences(self) -> dict[str, list[str]]:
+        names = {key: differing(*both) for key, both in self._compared.items()}
+        return {key: names[key] for key in names if names[key]}
+
+    def edits(self) -> dict[str, list[str]]:
+        """Return the edits for which nobody has said whether production gets them."""
+        baselines, root, edits = self._baselines(), self._stored.root, {}
+        for key, (disk, production) in self._compared.items():
+            separate = self._stored.notes.separate.get(key, [])
+            names = edited(disk, production, baselines.get(key), separate)
+            # Git brings a colleague's edit of a committed file, and the vault has their answer.
+            if set(names) & set(separate) and not env_files.is_kept_from_git(root / key, root):
+                names = [name for name in names if name not in separate]
+            edits[key] = names
+        return {key: names for key, names in edits.items() if names}
+
+    def remember(self, unanswered: Edits) -> None:
+        """Write the baselines, of which git ignores all. Raises OSError."""
+        before = self._baselines()
+        baselines = before | {
+            key: next_baseline(disk, production, unanswered.get(key, ()))
+            for key, (disk, production) in self._compared.items()
+        }
+        if baselines == before:
+            return
+        self._path.parent.mkdir(parents=True, exist_ok=True)
+        (self._path.parent / ".gitignore").write_text("*\n", "utf-8")
+        content = {key: asdict(baseline) for key, baseline in baselines.items()}
+        private_files.write(self._path, json.dumps(content))
+
+    def _baselines(self) -> dict[str, Baseline]:
+        if not self._path.exists():
+            return {}
+        content = json.loads(self._path.read_bytes())
+        return {key: Baseline(**fields) for key, fields in content.items()}
+
+
+def describe(key: str, names: Collection[str]) -> str:
+    """Name a file's values, as in `A, B in .env`, or the file that is one value."""
+    return key if key in names or not names else f"{', '.join(names)} in {key}"
+
+
+def findings(edits: Edits, problems: Iterable[str], options: str) -> list[Finding]:
+    """Return the errors of a release. `options` select the stack in a command."""
+    remedy = (
+        f"To give it to production, run `monsterstack env import {options}`. To keep it for this "
+        f"computer, run `monsterstack env ignore {options}`."
+    )
+    text = "it has changed on the disk, and production has its own values in the vault"
+    errors = [error(describe(key, names), text, remedy, RULE) for key, names in edits.items()]
+    for problem in problems:
+        unread = f"they cannot be compared with production's: {problem.rstrip('.')}"
+        errors.append(error("the values on the disk", unread, "Correct that file.", RULE))
+    return errors
+
+
+def imported(file: EnvFile, stored: Stored, names: Collection[str]) -> str:
+    """Return production's text with these variables as the disk has them.
+
+    Raises OSError and ValueError.
+    """
+    key, local = stored.key(file.path), env_files.storable_text(file)
+    if local is None:
+        raise ValueError(f"{key} is no text any more, so the vault cannot hold it.")
+    if not file.format.has_variables:
+        return local
+    text = env_files.decoded(stored.read(file.path), key)
+    written = {
+        entry.name: local[entry.start : entry.span[1]].rstrip("\r")
+        for entry in env_text.entries(local, file.format)
+    }
+    for name in names:
+        places = [entry for entry in env_text.entries(text, file.format) if entry.name == name]
+        if name not in written:
+            text = env_text.without(text, name, file.format)
+        elif places:
+            text = text[: places[-1].start] + written[name] + text[places[-1].span[1] :]
+        else:
+            text += "\n" if text and not text.endswith("\n") else ""
+            text += f"{written[name]}\n"
+    # The disk's order counts, because a value may refer to a variable above it.
+    is_alike = not env_text.differing_names(text, local, file.format)
+    return local if is_alike else text
