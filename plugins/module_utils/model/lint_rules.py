@@ -282,7 +282,7 @@ RULES: dict[str, Rule] = {
     ),
     "env-dollar": _guard("a dollar that cuts a value short, as in `k7$Rt9`"),
     "env-number": _guard(
-        "an unquoted `01234` whose service runs with `668`; `True` in the inventory"
+        "an unquoted `01234` whose service runs with `668`; in the inventory, a secret or `True`"
     ),
     "env-unset": _warning(
         "a variable without a value in `.env`, or anywhere with `dialect: compose`"

@@ -378,7 +378,9 @@ def _resolve_stack(
     if isinstance(env, Mapping):
         # given_values has already reported the floats.
         env = {key: value for key, value in env.items() if not isinstance(value, float)}
-    for part, given in (("env", env), ("build_args", inventory.get("build_args"))):
+    secrets = variables.get(inventory_variable(name, "secrets"))
+    typed = {"env": env, "build_args": inventory.get("build_args"), "secrets": secrets}
+    for part, given in typed.items():
         for finding in as_typed.check_inventory(loader, variables, name, part, given):
             (described.remarks if finding.rule else findings).append(finding)
     remarks = described.remarks

@@ -57,6 +57,12 @@ def test_a_capitalised_boolean_is_an_error_of_the_lint(tmp_path):
     assert (remark["rule"], remark["level"], remark["where"][-1]) == ("env-number", "error", "A")
 
 
+def test_a_secret_that_yaml_changes_is_an_error_of_the_lint(tmp_path):
+    (remark,) = take(tmp_path, {}, "shop_secrets: {a: 01234, b: 1234, c: '01234'}")["remarks"]
+    assert (remark["rule"], remark["level"], remark["where"][-1]) == ("env-number", "error", "a")
+    assert "1234" not in remark["problem"] + remark["remedy"]
+
+
 def test_build_arguments_need_quotes_too(tmp_path):
     (found,) = take(tmp_path, {"build_args": {"PY": "3"}}, "shop_build_args: {PY: 3.10}")["errors"]
     assert found["where"] == f"{tmp_path}/group_vars/all.yml:1: shop_build_args.PY"
