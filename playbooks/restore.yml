@@ -94,5 +94,4 @@
   ansible.builtin.import_playbook: site.yml
   vars:
     survey_recovers: true
-  vars:
     __restores: true
