@@ -17,10 +17,10 @@ from functools import partial
 from pathlib import Path
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.container_writes import (
+    SCAN_SECONDS,
     Scanner,
 )
 
-RELEASE_SECONDS, DOCTOR_SECONDS = 0.5, 15
 # The numbers of written files, and of the folders that they are in.
 CASES = ((30, 1), (100_000, 1), (100_000, 25_000))
 
@@ -53,24 +53,23 @@ def measure(upper: Path, lower: Path, title: str) -> None:
     }
     command = ["find", str(upper), "-printf", "%s %C@"]
     plain = seconds(partial(subprocess.run, command, stdout=subprocess.DEVNULL, check=True))
-    for limit in (RELEASE_SECONDS, DOCTOR_SECONDS):
-        scan = partial(Scanner(lambda _path: None).container, container, limit)
-        own, written = seconds(scan), scan().written
-        tracemalloc.start()
-        scan()
-        peak = tracemalloc.get_traced_memory()[1] / 1e6
-        tracemalloc.stop()
-        files, databases = (
-            sum(one.files for one in written),
-            sum(bool(one.database) for one in written),
-        )
-        row = (title, limit, f"{own:.2f}", f"{own / plain:.1f}", f"{peak:.0f}", files, databases)
-        print("|", " | ".join(map(str, row)), "|")
+    scan = partial(Scanner(lambda _path: None).container, container, SCAN_SECONDS)
+    own, written = seconds(scan), scan().written
+    tracemalloc.start()
+    scan()
+    peak = tracemalloc.get_traced_memory()[1] / 1e6
+    tracemalloc.stop()
+    files, databases = (
+        sum(one.files for one in written),
+        sum(bool(one.database) for one in written),
+    )
+    row = (title, f"{own:.2f}", f"{own / plain:.1f}", f"{peak:.0f}", files, databases)
+    print("|", " | ".join(map(str, row)), "|")
 
 
 def main() -> None:
-    print("| Files, folders | Limit (s) | Time (s) | Against find | MB | Counted | Databases |")
-    print("|---" * 7 + "|")
+    print("| Files, folders | Time (s) | Against find | MB | Counted | Databases |")
+    print("|---" * 6 + "|")
     with tempfile.TemporaryDirectory() as image:
         fill(Path(image, "app/node_modules"), 30_000, 4000)
         for files, folders in CASES:

@@ -346,12 +346,13 @@ def remove_volumes(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             f"No manager has removed the stack {stack}, so nothing else is removed: neither "
             "volumes nor the swarm."
         )
-    every = [volume["Name"] for volume in engine.get("/volumes").get("Volumes") or []]
+    volumes = engine.get("/volumes").get("Volumes") or []
+    every = {volume["Name"]: volume.get("Labels") or {} for volume in volumes}
     names = [
         volume["Name"]
-        for filters in (stack_filter(stack), {"label": [f"{saved_copies.LABEL}={stack}"]})
-        for volume in (engine.get("/volumes", filters=filters).get("Volumes") or [])
+        for volume in (engine.get("/volumes", filters=stack_filter(stack)).get("Volumes") or [])
     ]
+    names += [name for name, labels in every.items() if labels.get(saved_copies.LABEL) == stack]
     # The volumes of earlier stacks and of the registry are listed too, as nothing else shows them.
     kept = [name for name in named_volumes(every) if keep or name not in names]
     left = [f"{name} on {node}" for name in kept]

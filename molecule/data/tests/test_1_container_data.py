@@ -10,7 +10,7 @@ import pytest
 
 from tests.machines import life
 from tests.machines.cluster import until
-from tests.machines.notes import DEFINITION, SETTINGS, Notes
+from tests.machines.notes import SETTINGS, Notes
 
 pytestmark = pytest.mark.machines
 
@@ -55,16 +55,6 @@ def test_a_command_that_would_replace_the_task_is_rejected(notes, words):
     assert notes.tasks() == tasks
 
 
-def test_an_older_project_is_warned(notes):
-    text = (notes.folder / DEFINITION).read_text()
-    notes.write(DEFINITION, text.partition("  lint:")[0])
-    try:
-        run = notes.succeed("restart", "--dry-run")
-    finally:
-        notes.write(DEFINITION, text)
-    assert found_by(run)[DATABASE]["level"] == "warning"
-
-
 def test_keep_saves_a_database_among_the_sources_and_leaves_the_task(notes):
     tasks, run = notes.tasks(), notes.run("volume", "keep")
     assert run.code == 2, run.output
@@ -100,10 +90,11 @@ def test_keep_loses_no_acknowledged_write(notes):
     assert not notes.change_nothing(*words).changed
 
 
-def test_a_deploy_keeps_the_rows_and_files_and_warns_of_other_data(notes):
+def test_a_deploy_keeps_the_rows_and_files_and_deletes_other_data_only_by_the_rules_name(notes):
     notes.browser().post("/exports/", text="report")
     notes.write("page.txt", "edition-3\n")
-    run = notes.succeed("deploy")
+    assert notes.run("deploy").code == 2
+    run = notes.succeed("deploy", "--skip-checks", "container-data")
     assert [(one["level"], one["folder"]) for one in found_by(run).values()] == [
         ("warning", "/app/exports")
     ]

@@ -99,9 +99,9 @@ def running_tasks(services: Iterable[Api], tasks: Iterable[Api], nodes: Iterable
             "read_only": bool(task.get("Spec", {}).get("ContainerSpec", {}).get("ReadOnly")),
         }
         for task in tasks
-        if task["DesiredState"] == task["Status"]["State"] == "running"
+        if (spec := specs.get(task["ServiceID"]))
         and task.get("NodeID") in ready
-        and (spec := specs.get(task["ServiceID"]))
+        and task["DesiredState"] == task["Status"]["State"] == "running"
     ]
 
 
