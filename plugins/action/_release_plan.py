@@ -38,6 +38,7 @@ from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.preflight.container_choice import protect_or_ask
 from ..plugin_utils.preflight.container_data import TO_SAVE, ContainerData, Mode
 from ..plugin_utils.preflight.skip_checks import is_return, skip_checks
+from ..plugin_utils.release import import_question
 from ..plugin_utils.release.inputs import RoleInputs
 from ..plugin_utils.release.planner import Planner, RejectedError
 from ..plugin_utils.release.remote_manager import RemoteManager
@@ -176,10 +177,14 @@ class ActionModule(StackAction):
         # The first observation also notes how the routes respond, before a job changes anything.
         self._wants_routes = compares_routes(request) and not earlier
         self._wants_scan = request.purpose is Purpose.RELEASE
-        planner = Planner(manager, request, _plain(self._lint_options(request)))
+        known = _plain(self._lint_options(request))
+        planner = Planner(manager, request, known)
         if earlier:
             compared = decode(Comparison, _plain(encode(decode(Comparison, earlier))))
             planned = planner.after_inspection(compared)
+            if answer := import_question.ask(self._display, request, planned.lint):
+                known["import_answer"] = answer.value
+                planned = Planner(manager, request, known).after_inspection(compared)
         else:
             planned = planner.plan(_plain(text), self._digest_of)
         plan, releases = planned.plan, request.purpose is Purpose.RELEASE
@@ -291,6 +296,7 @@ class ActionModule(StackAction):
         nodes = [hostvars[name] for name in request.config.nodes.values() if name in hostvars]
         listed = ((node.get(HOST_INFO) or {}).get("volumes") or () for node in nodes)
         facts["node_volumes"] = [name for names in listed for name in names]
+        facts |= import_question.lint_options(request.config)
         facts["restores"] = bool(request.config.recorded)
         facts["returns"] = facts["restores"] or is_return(self.variables)
         facts["force"] = request.config.force

@@ -38,7 +38,7 @@ _raw:
       with a template.
     - A content is a text, or a dictionary with C(base64) if it is binary or has a
       C(template_driver).
-    - C(supplied) is private.
+    - C(supplied) and C(data_folders) are private.
   type: list
   elements: dict
 """
@@ -68,7 +68,7 @@ class LookupModule(LookupBase):
             return [{}]
         stack = {"name": name, "folder": folder, "file": self.get_option("file") or ""}
         plain = read_stack(self._loader, self._templar, stack, self.get_option("tag"))
-        keys = ("document", "secrets", "configs", "build_secrets")
+        keys = ("document", "secrets", "configs", "build_secrets", "data_folders")
         result = {key: getattr(plain.read, key) for key in keys}
         if plain.trace:
             names_used, outside = plain.trace()

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..engine import host
@@ -13,11 +13,12 @@ from ..engine.client import Engine, EngineError, short_name, stack_filter
 from ..model import bundled, placement, references, subnets
 from ..model.findings import Finding
 from ..model.run_labels import labels_of
+from ..records.stored import current_record, read_records
 from ..release import volumes
 from ..stackfile import compose, relay
 from ..stackfile.route_claims import claims
 from ..stackfile.route_labels import are_read
-from . import data, dropped, lost_variables, neighbours, runner, swarmkit
+from . import data, dropped, first_content, lost_variables, neighbours, runner, swarmkit
 from .capacity import room_lines
 from .facts import Image, Swarm
 from .labels import middlewares_of
@@ -194,6 +195,25 @@ def _check_names(engine: Engine, stack: str, given: Mapping[str, Any]) -> list[F
     )
 
 
+def _first_content(
+    engine: Engine,
+    params: Mapping[str, Any],
+    document: compose.Compose,
+    nodes: Sequence[placement.Node],
+) -> first_content.Outcome:
+    """Only the controller's planner passes `data_folders`. A recovery restores the volumes."""
+    if not params.get("data_folders") or params.get("returns"):
+        return first_content.Outcome()
+    release = release_of(engine, params, document)
+    release = dataclasses.replace(
+        release, cluster=dataclasses.replace(release.cluster, nodes=nodes)
+    )
+    good = current_record(read_records(engine.get("/configs", filters=stack_filter(release.stack))))
+    released = ((good or {}).get("compose") or {}).get("volumes") or ()
+    answer = first_content.Answer(params.get("import_answer", ""))
+    return first_content.check(release, params["data_folders"], released, answer)
+
+
 def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     """Return the result of the module stack_lint. Raises ComposeError and EngineError."""
     stack, given, said, hooked = (params[key] for key in ("stack", "compose", "volumes", "hooked"))
@@ -214,6 +234,8 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     found += _check_names(engine, stack, given)
     if not params.get("restores"):  # a recorded release has its values
         found += lost_variables.check(engine, stack, given)
+    seeded = _first_content(engine, params, document, prepared.nodes)
+    found += seeded.findings
     has_workers = any(node.role == "worker" for node in swarm.free)
     wishes = {key: params[key] for key in runner.WISHES if key in params}
     skip = params.get("skip_checks", ())
@@ -223,8 +245,9 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     judged = runner.judge(found, wishes, (), skip, force=force, returns=returns)
     result = runner.outcome(judged)
     result["room"] = room_lines(document, prepared.nodes, has_workers, params["updating"])
-    result["room"] += prepared.lines
+    result["room"] += prepared.lines + seeded.lines
     if said is not None:
-        steps = {"labels": prepared.labels, "folders": prepared.folders}
+        steps: dict[str, Any] = {"labels": prepared.labels, "folders": prepared.folders}
+        steps["seeds"] = [dataclasses.asdict(seed) for seed in seeded.seeds]
         result["prepare"] = {name: value for name, value in steps.items() if value}
     return result

@@ -28,7 +28,6 @@ from .database_images import check_postgres_mount
 from .dialect import check_own_names, check_own_proxy, relevant
 from .dropped import check_mesh
 from .facts import Swarm, eligible_nodes
-from .hidden_code import check_renewed
 from .image_volumes import check_image_volumes
 from .inventory import check_ports
 from .labels import check_labels
@@ -187,7 +186,6 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
         databases = [volume for volume in service.volumes if holds_database(service, volume)]
         findings += check_writers(service, compose, len(eligible_nodes(service, swarm)), databases)
         findings += check_volumes(service, compose, swarm)
-        findings += check_renewed(service, compose)
         findings += check_binds(service, swarm)
         findings += check_host_ports(service, swarm)
         findings += check_preferences(service, swarm)

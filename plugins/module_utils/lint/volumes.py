@@ -116,24 +116,7 @@ def check_shared_data(compose: Compose, stack: str, swarm: Swarm) -> Iterator[Fi
             others.append((service.name, nodes))
 
 
-def _check_host_paths(service: Service, swarm: Swarm) -> Iterator[Finding]:
-    """Name the paths that Compose would create. With the nodes' facts, `bind-missing` decides."""
-    if not swarm.free or any(node.os for node in swarm.free):
-        return
-    for volume in service.volumes:
-        path = volume.source
-        is_own = not (mounts.COMMON.fullmatch(path) or mounts.Mount("bind", path, "").is_shared)
-        if volume.kind == "bind" and path.startswith("/") and is_own:
-            text = f"mounts {path} of its node, which Compose creates and Swarm does not"
-            remedy = "Create it on the node before the first release"
-            if not volume.read_only:
-                remedy += ", or mount a named volume: a path is no volume, and is in no backup"
-            yield service_finding("bind-host", service, text, f"{remedy}.", path)
-
-
 def check_volumes(service: Service, compose: Compose, swarm: Swarm) -> Iterator[Finding]:
-    if service.name in compose.translated:
-        yield from _check_host_paths(service, swarm)
     unnamed = [
         mount.target for mount in service.volumes if mount.kind == "volume" and not mount.source
     ]

@@ -154,7 +154,8 @@ RULES: dict[str, Rule] = {
         "a short name that can lead a service to another stack in a shared network"
     ),
     "route-one-node": _guess("a Traefik that sees only the containers of its own node"),
-    "route-development": _guess("a development server or debug mode on a public route"),
+    "route-development": _guess("a development server or its settings on a public route"),
+    "route-debugger": _guard("a debugger or a framework's debug mode on a public route"),
     "route-address": _guess(
         "with `dialect: compose`, localhost or a placeholder as the site's own address"
     ),
@@ -173,8 +174,14 @@ RULES: dict[str, Rule] = {
     "database-tables": _guess("a Django project that no command migrates"),
     "database-mount": _barrier("PostgreSQL 18 or later with a mount at `/var/lib/postgresql/data`"),
     "data-image-update": _guess("a service with data whose tag has moved to another image"),
-    "volume-hides": _guess("a volume that hides a build's new files"),
-    "volume-renewed": _guess("a built service's anonymous volume that may be meant for data"),
+    "database-wipe": replace(
+        _guard("a command that empties a database at each start; a warning if it has a condition"),
+        guesses=True,
+    ),
+    "volume-hides": replace(
+        _guard("a volume that hides a build's new files; a warning if they may be data"),
+        guesses=True,
+    ),
     "volume-writers": _guess(
         "an update, a rollback or replicas with two tasks on one writable local volume or folder"
     ),
@@ -188,10 +195,14 @@ RULES: dict[str, Rule] = {
     "volume-external": _warning("an external volume that no node has"),
     "volume-unwritable": _error("shared storage or NFS that an eligible node cannot write to"),
     "volume-unknown": _warning("a volume in definition.yml that the stack file does not have"),
-    "volume-overridden": _guess("a mount that the list in `compose.server.yml` lacks"),
-    "mount-data": _guess(
-        "a file that a service stored, read or shared through a mount that `compose.server.yml` "
-        "leaves out"
+    "volume-overridden": _guard(
+        "a mount that a list in `compose.server.yml` lacks, perhaps on purpose"
+    ),
+    "data-not-imported": _guard(
+        "a new volume for a local folder with data that git does not track"
+    ),
+    "mount-data": _guard(
+        "a file that a service stored, read or shared through a mount that a server lacks"
     ),
     "mount-dropped": _guess("the same, if its use is uncertain"),
     "volume-moves": _warning("a local volume of a service that can move to another node"),
@@ -202,11 +213,8 @@ RULES: dict[str, Rule] = {
         "a file or folder beside the stack file, which the nodes get as read-only configs"
     ),
     "bind-data": _notice("a relative folder that a service writes to, which becomes a volume"),
-    "bind-written": _warning(
-        "a relative mount whose data is not copied, or whose file cannot be written"
-    ),
+    "bind-written": _warning("a relative mount whose files a service may need to change"),
     "bind-missing": _error("a path of the host that an eligible node does not have"),
-    "bind-host": _guess("offline with `dialect: compose`, a path that the nodes must have"),
     "container-database": _guard(
         "a database outside the volumes of a task that the command would replace"
     ),

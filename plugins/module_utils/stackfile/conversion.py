@@ -63,6 +63,7 @@ class StackFile:
     findings: list[Finding] = field(default_factory=list)
     remarks: list[Finding] = field(default_factory=list)
     resting: set[str] = field(default_factory=set)
+    data_folders: dict[str, str] = field(default_factory=dict)  # the one that each volume replaces
 
 
 def names(stack: str) -> list[str]:

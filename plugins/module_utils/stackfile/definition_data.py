@@ -22,7 +22,7 @@ ENV_KEYS = ("files", "dialect")
 # The lookup plain_stack evaluates only the keys that change the stack file.
 STACK_FILE_KEYS = (*ENV_KEYS, "profiles", "tag_variable", "config_folders", "databases")
 # With `dialect: compose`, these keys change the stack file too.
-COMPOSE_KEYS = ("routes", "before", "schedule", "backup", "volumes")
+COMPOSE_KEYS = ("routes", "before", "schedule", "backup", "volumes", "lint")
 # Only the names under these keys are read, because evaluating a value may create a secret.
 SECRET_KEYS = ("secrets", "derived_secrets")
 # `init` writes this override file for a Compose application, and lists it under `files`.

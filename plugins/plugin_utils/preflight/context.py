@@ -343,6 +343,8 @@ class Context:
             document=self.plain.get("document", {}),
             images=values.get("images_resolved", stack.known),
             configs=self.plain.get("configs", {}),
+            data_folders=self.plain.get("data_folders", {}),
+            compose_paths=[os.path.abspath(f"{stack.folder}/{file}") for file in stack.files],
             secrets_kept=self.kept_secrets,
             cluster=self.for_template,
             schedule=stack.definition.schedule,

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
 from ...module_utils.edge.isolation import DigestOf, Move
@@ -26,6 +27,7 @@ from ...module_utils.release.plan import Inspect, LintResult, ReleasePlan, file_
 from ...module_utils.stackfile import compose, dialect
 from ...module_utils.stackfile.compose_values import ComposeError
 from ...module_utils.stackfile.schedule import Schedule, ScheduleError, is_cronjob
+from . import volume_commands
 from .remote_manager import RemoteManager, image_request
 
 
@@ -93,20 +95,26 @@ class Planner:
             return Planned(ReleasePlan.of(request, compared), compared, summary, None)
         options = {**lint_options(request, compared), **self._known}
         self._expect_images(one.get("image", "") for one in options["compose"]["services"].values())
-        options["remarks"] = [*options["remarks"], *self._check_new_images(compared)]
+        options["remarks"] = [
+            *options["remarks"],
+            *self._check_new_images(compared, options["compose"]),
+        ]
         lint = cluster_lint.run(manager, options)
         shortage = outage.read(manager, request.config.name, compared)
         compared = outage.applied(compared, shortage)
         plan = ReleasePlan.of(request, compared, decode(LintResult, lint), shortage)
         return Planned(plan, compared, summary, lint)
 
-    def _check_new_images(self, compared: Comparison) -> list[dict[str, Any]]:
+    def _check_new_images(
+        self, compared: Comparison, with_jobs: Mapping[str, Any]
+    ) -> list[dict[str, Any]]:
         """Return the findings about what the new images mean for the services' volumes."""
         document, running = compose.parse(compared.compose), self._request.state.running
         self._expect_changed_files(document.services.values())
+        commands_of = partial(volume_commands.commands_of, self._request.config, with_jobs)
         found = [
             *database_images.check_updates(document, running),
-            *hidden_code.check(document, self._rebuilt, self._manager.changed_files),
+            *hidden_code.check(document, self._rebuilt, self._manager.changed_files, commands_of),
         ]
         return [finding.to_json() for finding in found]
 

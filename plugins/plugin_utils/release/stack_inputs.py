@@ -48,6 +48,7 @@ from ...module_utils.stackfile.postgres_proxy import PROXY
 from ...module_utils.stackfile.routes import EDGE
 from .. import _compat
 from ..applications import lint as application_lint
+from ..applications import on_server
 from ..databases import postgres
 from ..output import printing
 from ..stackfile import as_typed, env_files, instances, plain_stacks
@@ -211,7 +212,7 @@ def describe(
     tag_from = variable_tag(name, asked, running, file_tag)
     if tag_from["value"] is not None:
         values[tag_variable] = str(tag_from["value"])
-    plain = plain_stacks.read(folder, definition, values, name, stored)
+    plain = on_server.read(folder, definition, values, name, stored)
     findings += plain.read.findings
     derived: dict[str, Any] = {}
     if not findings:
@@ -261,7 +262,7 @@ def describe(
     tagged: list[str] = []
     if asked.tag is not None and not findings:
         retagged = {**values, tag_variable: "other"}
-        other = plain_stacks.read(folder, definition, retagged, name, stored).read
+        other = on_server.read(folder, definition, retagged, name, stored).read
         typed_now, otherwise = (
             {name: body.get("image") for name, body in variant.document.get("services", {}).items()}
             for variant in (plain.read, other)

@@ -20,13 +20,11 @@ import yaml
 from ...module_utils.images import build_contexts
 from ...module_utils.model.addresses import is_ip
 from ...module_utils.model.findings import Finding, Level
-from ...module_utils.model.lint_rules import raised
 from ...module_utils.preflight.projects import VARIABLE as PROJECT_NAME
 from ...module_utils.preflight.stack_folders import is_override
 from ...module_utils.stackfile.definition import FILE, VARIABLE, inventory_variable
 from ...module_utils.stackfile.definition_data import Definition, lists_override
 from ...module_utils.stackfile.schema import as_list, as_mapping
-from ..applications import data as application_data
 from ..applications import example_env, web_service
 from ..applications import files as application_files
 from ..applications import lint as application_lint
@@ -233,7 +231,7 @@ def _around(
         override.text(),
     )
     found = application_lint.check([*paths, home / OVERRIDE], definition, given, planned)
-    return replace(plan, predicted=raised(found, [application_data.CERTAIN]))
+    return replace(plan, predicted=found)
 
 
 def existing(folder: Path, stack: str) -> Plan:

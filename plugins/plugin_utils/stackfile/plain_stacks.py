@@ -36,6 +36,8 @@ TAG_VARIABLE = "TAG"
 # The one variable of a shell that stack files get: the stack's folder.
 PWD = "PWD"
 COMPOSE_STEMS = ("compose", "docker-compose")
+# A function that edits the loaded files before they are merged. It gets their paths and variables.
+Adjust = Callable[[list[str], includes.Project, Mapping[str, str]], None]
 
 
 @dataclass
@@ -182,6 +184,7 @@ def read(
     given: Mapping[str, str],
     name: str = "",
     stored: Stored = NONE_STORED,
+    adjust: Adjust | None = None,
 ) -> PlainStack:
     """Read and merge a stack's files, and add `config_folders` and `databases` of `definition`.
 
@@ -190,7 +193,7 @@ def read(
     """
     folder = Path(os.path.abspath(folder))
     name = name or folder.name
-    result = _read_files(folder, definition, given, name, stored)
+    result = _read_files(folder, definition, given, name, stored, adjust)
     if not (wanted := definition.databases):
         return result
     texts, own = (
@@ -203,7 +206,7 @@ def read(
         values |= offers[key]
         remarks += notices
     if any(offers.values()):
-        result = _read_files(folder, definition, values, name, stored)
+        result = _read_files(folder, definition, values, name, stored, adjust)
     stack, where = result.read, f"{folder / FILE}: {VARIABLE}.databases"
     stack.remarks += remarks
     if stack.findings:
@@ -214,7 +217,7 @@ def read(
         if offer:
             # A variable may reach a service through .env, an anchor or `extends`.
             changed = values | dict.fromkeys(offer, "1")
-            other = _read_files(folder, definition, changed, name, stored).read
+            other = _read_files(folder, definition, changed, name, stored, adjust).read
             listed = wanted[key]["services"]
             stack.findings += database_variables.check_users(where, str(key), listed, stack, other)
     if not stack.findings:
@@ -223,7 +226,12 @@ def read(
 
 
 def _read_files(
-    folder: Path, definition: Definition, given: Mapping[str, str], stack_name: str, stored: Stored
+    folder: Path,
+    definition: Definition,
+    given: Mapping[str, str],
+    stack_name: str,
+    stored: Stored,
+    adjust: Adjust | None,
 ) -> PlainStack:
     result = PlainStack(conversion.StackFile(), _base_folder(folder, definition))
     variables = _Variables(folder, definition, given, stored)
@@ -253,6 +261,8 @@ def _read_files(
     variables.judge(project.texts, result.read)
     if result.read.findings:
         return result
+    if adjust:
+        adjust(paths, project, values)
     remarks = result.read.remarks + project.remarks
 
     def locate(path: str, notes: list[Finding]) -> Path:

@@ -41,6 +41,13 @@
     folders: "{{ stack_plan.work.prepare.data.folders | default([]) }}"
   when: stack_plan.work.prepare.data | length > 0
 
+- name: Prepare | Copy local data folders into their new volumes
+  ansible.builtin.include_tasks: seed.yml
+  loop: "{{ stack_plan.work.prepare.data.seeds | default([]) }}"
+  loop_control:
+    loop_var: __stack_seed
+    label: "{{ __stack_seed.volume }}"
+
 - name: Prepare | Remove what a failed release left in the way
   monsterstack.swarm._stack_obstacles:
     stack: "{{ stack_plan.work.stack }}"

@@ -576,13 +576,13 @@ def test_every_rule_has_a_case() -> None:
     # test_dialect.py
     elsewhere |= {f"compose-{end}" for end in ("unsupported", "dropped", "differs", "meaning")}
     elsewhere |= {"compose-default", "health-own-name", "port-database", "route-one-node"}
-    elsewhere |= {"bind-host", "compose-built"}  # test_compose_accepted.py
+    elsewhere |= {"compose-built"}  # test_compose_accepted.py
     # test_init_for_servers.py
     elsewhere |= {f"route-{end}" for end in ("development", "address", "tls", "scheme")}
     elsewhere |= {"port-console", "volume-overridden"}
     # test_data_images.py and test_hidden_code.py
     elsewhere |= {"database-unpinned", "database-mount", "data-image-update"}
-    elsewhere |= {"volume-hides", "volume-renewed"}
+    elsewhere |= {"volume-hides", "data-not-imported", "database-wipe", "route-debugger"}
     elsewhere |= {"container-database", "container-data"}  # test_container_data.py
     elsewhere |= {"route-access"}  # test_lint_labels.py
     # test_init_keeps_data.py, test_init_advice.py, test_init_for_*.py
