@@ -33,8 +33,12 @@ options:
     type: str
     default: ""
   fingerprint:
-    description: With V(packed), the fingerprint that the source must still have.
+    description: With V(packed), the fingerprint that the source must still have, if any.
     type: str
+  tracked_only:
+    description: With V(packed), whether to take only the files that git tracks.
+    type: bool
+    default: false
   file:
     description: With V(packed), the tar file to write.
     type: path
@@ -55,6 +59,10 @@ contents:
   description: C(Contents) of module_utils/volumes/import_source.py.
   returned: with V(measured)
   type: dict
+fingerprint:
+  description: The source's fingerprint; empty with O(tracked_only).
+  returned: with V(packed)
+  type: str
 """
 
 import json
@@ -74,7 +82,7 @@ from ..module_utils.model.api import Api
 from ..module_utils.model.codec import decode
 from ..module_utils.release import volumes
 from ..module_utils.stackfile.compose_values import ComposeError
-from ..module_utils.volumes import data_folders, folders, import_source, imports
+from ..module_utils.volumes import data_folders, folders, import_source, imports, local_folder
 from ..module_utils.volumes.users import SERVICE_LABEL
 
 
@@ -146,14 +154,19 @@ def run(params: Api, dry: bool) -> dict[str, Any]:
         target = decode(imports.Target, params["target"])
         return {"seen": asdict(inspect(Engine(docker_host), target, source))}
     path = Path(source).resolve()
+    if params["tracked_only"]:
+        if not dry:
+            local_folder.pack_tracked(path, Path(params["file"]))
+        return {"fingerprint": ""}
     with suppress(EngineError):  # the controller needs no Docker
         engine = Engine(os.environ.get("DOCKER_HOST") or docker_host)
         import_source.reject_writers(engine.get("/containers/json"), source, path)
     if state == "measured":
         return {"contents": asdict(import_source.contents(path))}
+    fingerprint = params["fingerprint"] or import_source.contents(path).fingerprint
     if not dry:
-        import_source.pack(path, params["fingerprint"], Path(params["file"]))
-    return {}
+        import_source.pack(path, fingerprint, Path(params["file"]))
+    return {"fingerprint": fingerprint}
 
 
 def main() -> None:
@@ -165,6 +178,7 @@ def main() -> None:
             "target": {"type": "dict"},
             "source": {"type": "str", "default": ""},
             "fingerprint": {"type": "str"},
+            "tracked_only": {"type": "bool", "default": False},
             "file": {"type": "path"},
             **ENGINE_OPTIONS,
         },

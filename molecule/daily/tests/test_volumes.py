@@ -1,4 +1,4 @@
-"""A release serves its own files from an anonymous volume, and warns where a volume hides them."""
+"""A release serves its own files from an anonymous volume, and stops where a volume hides them."""
 
 import pytest
 
@@ -10,6 +10,7 @@ pytestmark = pytest.mark.machines
 # The anonymous volume at /app/files/old had this name in earlier versions.
 EARLIER = f"{STACK}_web-old-9a1436"
 FOLDER = f"$(docker volume inspect --format '{{{{.Mountpoint}}}}' {EARLIER})"
+LEAVE = ("--skip-checks", "data-left-behind")
 
 
 def release(site, edition, *options):
@@ -29,7 +30,7 @@ def shop(site):
     site.merge(COMPOSE, {"services": {"web": {"volumes": mounts}}, "volumes": {"static": {}}})
     yield site
     site.restore()
-    site.succeed("deploy", "--force")
+    site.succeed("deploy", *LEAVE)
     remove_volumes(site.node, EARLIER, f"{STACK}_static")
 
 
@@ -38,12 +39,14 @@ def test_new_files_are_served_or_reported_and_existing_data_stays(shop):
     assert served == {"built": "1", "static": "1", "old": "data"}
     assert run.text.count("[volume-hides]") == 1
 
-    run, served = release(shop, "2")
+    shop.write("files/static/page.txt", "2")
+    assert shop.run("deploy").code != 0
+    run, served = release(shop, "2", "--skip-checks", "volume-hides")
     assert served == {"built": "2", "static": "1", "old": "data"}
     assert run.text.count("[volume-hides]") == 2
     assert "/app/files/static/page.txt" in run.text
 
     # The warning's remedy for an existing volume deletes nothing.
     shop.merge(COMPOSE, {"services": {"web": {"volumes": ["/app/files/built"]}}})
-    assert release(shop, "2", "--force")[1] == {"built": "2", "static": "2", "old": "2"}
+    assert release(shop, "2", *LEAVE)[1] == {"built": "2", "static": "2", "old": "2"}
     assert shop.node.run(f"cat {FOLDER}/page.txt") == "data"

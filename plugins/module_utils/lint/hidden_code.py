@@ -7,23 +7,30 @@ Docker copies an image's files only into an empty volume.
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from ..model.api import Api
-from ..model.findings import Finding
+from ..model.findings import Finding, Level
 from ..model.references import parse_reference
-from ..stackfile.compose import Compose, Service
+from ..stackfile.compose import Compose, Service, Volume
 from ..stackfile.dialect import Notes
 from ..stackfile.mounts import is_within, normal
+from ..stackfile.relative_mounts import DATA
 from .facts import service_finding
 
-# Folders that a build fills, and that hold nothing of the application's users.
-_BUILT = re.compile(
-    r".*/(?:node_modules|bower_components|vendor|dist|build|_build|deps|out|target|bin|obj|bundle"
-    r"|[.]?venv|site-packages|__pycache__|[.]?cache|tmp"
-    r"|[.](?:next|nuxt|output|svelte-kit|angular|turbo|vite|astro|gradle|m2|pnpm-store))(?:/.*)?"
-)
+RULE = "volume-hides"
+_LEAVE = "-e skip_checks=data-left-behind, which deletes nothing"
+# Users fill these folders, so what a build copies there is at most a laptop's data.
+_USERS_FILES = re.compile(r".*/(?:media(?:files)?|instance|files|attachments)")
+_SERVER_CODE = re.compile(r".*\.(?:py|rb|php)")
+_COLLECTS = re.compile(r"collectstatic|assets:(?:precompile|install)")
+_COPIES = re.compile(r"\b(?:cp|rsync|tar)\s[^;&\n]*")
+_INSTALLS = re.compile(r"\b(?:npm|yarn|pnpm|bun|composer|bundle|pip)(?: run)? (?:install|ci|build)")
+# The commands and start scripts of all services that mount a volume, for the volume's key.
+CommandsOf = Callable[[str], str]
 ChangedFiles = Callable[[str, str, Sequence[str]], list[str]]
 
 
@@ -37,7 +44,10 @@ def question(service: Service, running: Mapping[str, Api]) -> tuple[str, str, li
 
 
 def check(
-    document: Compose, running: Mapping[str, Api], changed_files: ChangedFiles
+    document: Compose,
+    running: Mapping[str, Api],
+    changed_files: ChangedFiles,
+    commands_of: CommandsOf,
 ) -> Iterator[Finding]:
     """`running` is the result of history.running_state."""
     for name, service in document.services.items():
@@ -59,7 +69,7 @@ def check(
             elif hidden and running[name]["volumes"].get(volume.target, "").endswith(
                 (volume.source, str(document.volumes.get(volume.source, {}).get("name")))
             ):
-                yield _hides(service, volume.source, path, hidden)
+                yield from _hides(document, service, volume, hidden, commands_of(volume.source))
 
 
 def _kept(service: Service, volume: str, path: str) -> Finding:
@@ -69,29 +79,42 @@ def _kept(service: Service, volume: str, path: str) -> Finding:
     )
     remedy = (
         "If it has only built files, take that path out of the service's volumes and release once "
-        f"with -e force=true, which deletes nothing. If it has data, mount it as {volume}:{path}."
+        f"with {_LEAVE}. If it has data, mount it as {volume}:{path}."
     )
-    return service_finding("volume-hides", service, text, remedy)
+    return replace(service_finding(RULE, service, text, remedy), level=Level.WARNING)
 
 
-def _hides(service: Service, volume: str, path: str, files: Sequence[str]) -> Finding:
+def _hides(
+    document: Compose, service: Service, volume: Volume, files: Sequence[str], commands: str
+) -> Iterator[Finding]:
+    """Report hidden files, unless `commands` renew them. It is an error if nothing can."""
+    path = normal(volume.target)
+    copies = _COPIES.findall(commands)
+    is_collected = _COLLECTS.search(commands) and not any(map(_SERVER_CODE.fullmatch, files))
+    if is_collected or any(posixpath.basename(path) in copy for copy in copies):
+        return
     names = ", ".join(files[:3]) + (" and others" if len(files) > 3 else "")
-    text = f"its volume {volume} keeps its old content, and hides what this build changed: {names}"
-    remedy = (
-        f"Build these files into a folder outside of {path}, and copy them there at each start, "
-        "as Django's collectstatic does. Or mount the volume only where the application writes."
+    text = (
+        f"its volume {volume.source} keeps its old content, and hides what this build changed: "
+        f"{names}"
     )
-    return service_finding("volume-hides", service, text, remedy)
-
-
-def check_renewed(service: Service, document: Compose) -> Iterator[Finding]:
-    """Warn of a built service's anonymous volume that may be meant for data."""
-    renewed = document.translated.get(service.name, Notes()).renewed
-    for volume in service.volumes:
-        if volume.target in renewed and not (volume.source or _BUILT.fullmatch(volume.target)):
-            text = (
-                f"its anonymous volume at {volume.target} starts from the image in each task, so "
-                "what the service writes there is lost with every release"
-            )
-            remedy = "If that is data, name the volume, or declare the VOLUME in the Dockerfile."
-            yield service_finding("volume-renewed", service, text, remedy, volume.target)
+    if DATA.fullmatch(path) or _USERS_FILES.fullmatch(path):
+        remedy = "If those are local data, list their folder in .dockerignore."
+        yield replace(service_finding(RULE, service, text, remedy), level=Level.WARNING)
+        return
+    is_shared = any(
+        mount.source == volume.source
+        for other in document.services.values()
+        for mount in other.volumes
+        if other is not service
+    )
+    remedy = f"If it has only built files, take that mount out and release with {_LEAVE}."
+    if is_shared:
+        remedy = (
+            f"Build them into {path}.built, and begin the service's command with: "
+            f"cp -a {path}.built/. {path} &&"
+        )
+    remedy = f"To keep the old files, add -e skip_checks={RULE}. {remedy}"
+    finding = service_finding(RULE, service, text, remedy)
+    may_renew = copies or _INSTALLS.search(commands)
+    yield replace(finding, level=Level.WARNING) if may_renew else finding

@@ -41,6 +41,11 @@ PLACEHOLDERS = (".gitignore", ".gitkeep", ".keep", ".DS_Store")
 # This pattern tells a missing file from a folder that does not exist yet, such as conf.d.
 _FILE = re.compile(r".*[^/]\.(?!data$)[a-zA-Z][a-zA-Z0-9]+|.*/(?:\.env|[A-Z][a-z]+file)")
 _WRITTEN = re.compile(r".*(?:\.(?:db|log|sqlite3?)|/acme\.json)")
+# Programs only read these files: settings of the system, code and certificates.
+_ONLY_READ = re.compile(
+    r"/etc/.*|.*(?:\.d/[^/]+|/Caddyfile|\.(?:conf|cnf|ini|sh|sql|py|js|rb|html|pem|crt|key|template))"
+)
+NOT_IMPORTED = "data-not-imported"
 # Swarm rejects an empty config, but mounts a template that expands to nothing.
 EMPTY = content_of(b'{{""}}', "golang")
 ELSEWHERE = "Put it into the image with `build`, or mount the full path of a folder on the nodes."
@@ -57,6 +62,12 @@ class Disk(Protocol):
 
     def read(self, path: str, most: int) -> tuple[bytes, bool]:
         """Return up to `most` bytes of a file, and whether the file is executable."""
+
+    def databases(self, path: str) -> list[str]:
+        """The files of databases in a folder, relative to it. A file that is one gives ["."]."""
+
+    def tracked(self, path: str) -> list[str]:
+        """The files in a folder that git tracks, relative to it."""
 
 
 @dataclass(frozen=True)
@@ -96,7 +107,7 @@ def carry(stack: StackFile, disk: Disk, as_compose: bool = False) -> None:
             stack.findings.append(error(where, *problem.args))
         except OSError as problem:
             text = f"{problem.filename or binds[0].shown} cannot be carried to the nodes"
-            remedy = "Correct that, or take the mount out."
+            remedy = f"Correct that, or take the mount {binds[0].shown}:{binds[0].target} out."
             stack.findings.append(error(where, f"{text}: {problem.strerror or problem}", remedy))
 
 
@@ -152,11 +163,14 @@ class _Carrier:
                     raise
                 filled = True  # a database that ran on the controller left an unreadable folder
             if known or not filled:
-                self._as_volume(binds, filled)
+                self._as_volume(binds, filled or self._has_tracked_folders(first.source))
                 return
             if not all(READ.fullmatch(one.target) for one in writers):
                 if self.as_compose:
                     self._as_writable(binds)
+                    return
+                if self.disk.databases(first.source):
+                    self._as_volume(binds, filled)
                     return
                 where, text = f"service {writers[0].service}", f"{first.shown} becomes read-only"
                 remedy = f"Add :ro if the service only reads it. {ADVICE}"
@@ -172,7 +186,12 @@ class _Carrier:
         proper = (one for one in files if posixpath.basename(one) not in PLACEHOLDERS)
         return any(self.disk.read(f"{folder}/{one}", 1)[0] for one in proper)
 
+    def _has_tracked_folders(self, folder: str) -> bool:
+        """Return whether git keeps empty files or subfolders there, which a service may expect."""
+        return self.disk.kind(folder) == "folder" and bool(self.disk.tracked(folder))
+
     def _as_volume(self, binds: Sequence[_Bind], filled: bool) -> None:
+        """With `filled`, a first release gives the volume the folder's content, or asks."""
         first = binds[0]
         words = re.findall(r"[a-zA-Z0-9_]+", first.source.replace("..", "up"))
         name = "-".join(("dir", *words))
@@ -185,14 +204,15 @@ class _Carrier:
             mount = {"type": "volume", "source": name, "target": bind.target}
             self._replace(bind, {**mount, "read_only": True} if bind.read_only else mount)
         text = f"{first.shown} is data, and becomes the volume {name}"
+        where = f"service {first.service}"
+        self.stack.remarks.append(notice(where, text, "bind-data"))
         if filled:
-            remedy = (
-                "Mount it with :ro if the service only reads them, or copy them in with "
-                "'monsterstack volume import'."
+            self.stack.data_folders[name] = first.source
+            text = (
+                f"{first.shown} has files. The first release with {name} copies those that git "
+                "tracks, and asks whether to import a database or other files"
             )
-            self._warn(first, f"{text}; the files in that folder are not copied", remedy)
-        else:
-            self.stack.remarks.append(notice(f"service {first.service}", text, "bind-data"))
+            self.stack.remarks.append(notice(where, text, NOT_IMPORTED))
         for other in self.volumes:
             if is_within(other, first.source) or is_within(first.source, other):
                 text = f"{first.shown} and ./{other} become two volumes that share no files"
@@ -203,25 +223,52 @@ class _Carrier:
         content = self._config(bind, bind.source, bind.target)
         self._replace(bind)
         text = f"{bind.shown} is carried to the nodes as a read-only config"
-        if not bind.read_only and (content == EMPTY or _WRITTEN.fullmatch(bind.target)):
+        where = f"service {bind.service}"
+        if not bind.read_only and self.disk.databases(bind.source):
+            remedy = (
+                "Add :ro if the service only reads it. Otherwise move it into a folder named data, "
+                "and mount that folder."
+            )
+            text = f"{bind.shown} is a database, and would be a read-only config on the nodes"
+            self.stack.remarks.append(error(where, text, remedy, "mount-data"))
+        elif not bind.read_only and (content == EMPTY or self._may_write(bind)):
             remedy = "If the service writes to it, mount a volume at its folder; else add :ro."
             self._warn(bind, text, remedy)
         else:
-            self.stack.remarks.append(notice(f"service {bind.service}", text, "bind-carried"))
+            self.stack.remarks.append(notice(where, text, "bind-carried"))
+
+    def _may_write(self, bind: _Bind) -> bool:
+        """Return whether a service may write to a file that it mounts without :ro."""
+        body = self.services[bind.service]
+        words = [*as_list(body.get("entrypoint")), *as_list(body.get("command"))]
+        name = re.escape(posixpath.basename(bind.target))
+        writing = rf"(?:>|\b(?:tee|sed -i)\b[^;&|\n]*) *[^\s;&|]*{name}(?![\w.])"
+        if _WRITTEN.fullmatch(bind.target) or re.search(writing, " ".join(map(str, words))):
+            return True
+        return not (READ.fullmatch(bind.target) or _ONLY_READ.fullmatch(bind.target))
 
     def _as_writable(self, binds: Sequence[_Bind]) -> None:
-        """Mount a volume for what the services write, and the folder's files inside it."""
-        self._as_volume(binds, filled=False)
+        """Mount a volume for what the services write, and the folder's files inside it.
+
+        Beside a database that git does not track, only the tracked files are carried.
+        """
+        source = binds[0].source
+        databases = self.disk.databases(source)
+        tracked = self.disk.tracked(source) if databases else []
+        is_data = not set(databases) <= set(tracked)
+        self._as_volume(binds, filled=is_data)
         for bind in binds:
-            self._files(bind)
+            self._files(bind, tracked if is_data else None)
+        if is_data and not tracked:
+            return
         text = f"can add files to {binds[0].shown}, but cannot change or remove the carried ones"
         remedy = "Add :ro if it only reads; copy files that it must change into the volume instead."
         self._warn(binds[0], text, remedy)
 
-    def _files(self, bind: _Bind) -> None:
+    def _files(self, bind: _Bind, only: Sequence[str] | None = None) -> None:
         others = self.targets[bind.service] - {bind.target}
         inner = [one for one in others if is_within(one, bind.target)]
-        for file in self.disk.files(bind.source):
+        for file in self.disk.files(bind.source) if only is None else only:
             target = f"{bind.target}/{file}"
             if not any(is_within(target, one) for one in inner):
                 self._config(bind, posixpath.normpath(f"{bind.source}/{file}"), target)

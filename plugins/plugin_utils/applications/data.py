@@ -12,7 +12,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ...module_utils.dialect.images import DATA_FOLDERS
-from ...module_utils.model.findings import Finding, notice, warning
+from ...module_utils.model.findings import Finding, error, notice, warning
 from ...module_utils.stackfile.compose import Volume
 from ...module_utils.stackfile.relative_mounts import DATA
 from ...module_utils.stackfile.schema import as_list
@@ -82,7 +82,10 @@ def check_dropped(before: Application, after: Application) -> Iterator[Finding]:
             if one.path not in seen:
                 seen.add(one.path)
                 text, remedy = _described(mounted, one)
-                yield warning(str(one.path), text, remedy, CERTAIN if one.is_certain else GUESS)
+                if one.is_certain:
+                    yield error(str(one.path), text, remedy, CERTAIN)
+                else:
+                    yield warning(str(one.path), text, remedy, GUESS)
         is_known = any(one.use == Use.SHARED for one in used)
         shared = {one.source for other in mounted.others for one in other.mounts}
         has_volume = any(one.kind == "volume" and one.source in shared for one in service.mounts)

@@ -8,7 +8,7 @@ import json
 import os
 import re
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
@@ -26,9 +26,14 @@ _SERVER = re.compile(
     r"|react-scripts start|nodemon|ts-node-dev|(?:tsx|dotnet|cargo) watch|debugpy"
     r"|--(?:reload|watch|inspect|debug))(?![\w-])"
 )
-_WIPES = re.compile(r"manage\.py flush|migrate:(?:fresh|refresh)|\bdb:(?:reset|drop)|migrate reset")
 _DEBUG = re.compile(
     r"(?i)(?:\w+_)?DEBUG(?:_MODE)?=(?:1|true|on|yes)|(?:\w+_)?ENV(?:IRONMENT)?=dev(?:elopment)?"
+)
+_BRANCH = re.compile(
+    r"(?m)(?:^|[;&|(\"']|\b(?:then|else|do)\b|-c)[ \t]*(if|case|fi|esac)(?![\w=.-])"
+)
+_REMARK = re.compile(
+    r"""(?m)(?:^|(?<=\s))#.*|\b(?:echo|printf) (?:"[^"\n]*"|'[^'\n]*'|[^;&|\n])*"""
 )
 _LIVE = re.compile(r"(?i)(?<![\w./-])(?:prod(?:uction)?|prd|live)(?![\w/-]|\.\w)")
 _PRODUCTION = re.compile(r"(?i)0|false|off|no|prod(?:uction)?")
@@ -36,8 +41,13 @@ _PRODUCTION = re.compile(r"(?i)0|false|off|no|prod(?:uction)?")
 
 def named_files(service: Service) -> list[Path]:
     """Return the paths in a service's build context that the words of its command may name."""
+    return files_for(service, re.findall(r"[\w./-]+", service.command)[:20])
+
+
+def files_for(service: Service, words: Iterable[str]) -> list[Path]:
+    """Return the paths in a service's build context that these words may name."""
     names: list[str] = []
-    for word in re.findall(r"[\w./-]+", service.command)[:20]:
+    for word in words:
         name, parts = os.path.basename(word), word.strip("/").split("/")
         names += [source for source in service.built.sources if os.path.basename(source) == name]
         names += [f"{source}/{name}" for source in service.built.sources]
@@ -45,21 +55,57 @@ def named_files(service: Service) -> list[Path]:
     return list(dict.fromkeys(service.context / name for name in names if service.context))
 
 
+def scripts_of(application: Application, service: Service) -> Iterator[tuple[Path, str]]:
+    """Yield the path and text of each shell script that a service's command names."""
+    words = {os.path.basename(word) for word in re.findall(r"[\w./-]+", service.command)}
+    mounted = [
+        application.path(mount.source)
+        for mount in service.mounts
+        if mount.kind == "bind" and mount.source.startswith(".")
+        if os.path.basename(mount.target) in words
+    ]
+    for file in dict.fromkeys([*named_files(service), *mounted]):
+        text = application.text(file)
+        if file.suffix == ".sh" or (text.startswith("#!") and "sh" in text.split("\n")[0]):
+            yield file, text
+
+
+def _certain_lines(file: Path, text: str) -> Iterator[tuple[str, str]]:
+    """Yield the place and text of a script's lines that depend on no condition."""
+    # An indented line may be a part of a function or a loop.
+    for line in re.finditer(r"(?m)^(?!(?:if|elif|case)\b)[^\s#](?:.*\\\n)*.*", text):
+        if not is_in_branch(text, line.start()):
+            yield place_in(file, text, line.start()), without_remarks(line[0].replace("\\\n", " "))
+
+
+def is_in_branch(script: str, index: int) -> bool:
+    """Return whether a position in a shell script is inside `if` or `case`."""
+    words = _BRANCH.findall(without_remarks(script[:index]))
+    return sum(1 if word in ("if", "case") else -1 for word in words) > 0
+
+
+def without_remarks(script: str) -> str:
+    """Return a shell script without its comments and the texts that it prints."""
+    return _REMARK.sub("", script)
+
+
 def commands_of(application: Application, service: Service) -> Iterator[tuple[str, str]]:
     """Yield the place and text of a service's command, and of the scripts that it starts."""
     own = [key for key in ("command", "entrypoint") if service.body.get(key)]
-    yield application.place(service, own[0]) if own else str(service.dockerfile), service.command
-    if not service.context:
-        return
-    for file in named_files(service):
-        if (text := application.text(file)).startswith("#!") and "sh" in text.split("\n")[0]:
-            # An indented line may depend on a condition.
-            for line in re.finditer(r"(?m)^(?!(?:if|elif|case|echo)\b)[^\s#].*", text):
-                yield place_in(file, text, line.start()), line[0]
-    if script := re.search(r"\b(?:npm|yarn|pnpm|bun)(?: run)? ([\w:-]+)", service.command):
-        file = service.context / "package.json"
-        with suppress(ValueError, LookupError, TypeError):
-            yield str(file), str(json.loads(application.text(file))["scripts"][script[1]])
+    place = application.place(service, own[0]) if own else str(service.dockerfile)
+    commands = [(place, service.command)]
+    for file, text in scripts_of(application, service):
+        commands += _certain_lines(file, text)
+    package = (service.context or application.folder) / "package.json"
+    scripts: dict[str, str] = {}
+    with suppress(ValueError, LookupError, TypeError):
+        scripts = dict(json.loads(application.text(package))["scripts"]) if service.context else {}
+    while commands:
+        place, text = commands.pop(0)
+        yield place, text
+        for called in re.findall(r"\b(?:npm|yarn|pnpm|bun)(?: run)? ([\w:-]+)", text):
+            names = [name for name in (f"pre{called}", called) if name in scripts]
+            commands += [(str(package), str(scripts.pop(name))) for name in names]
 
 
 def development_server(application: Application, service: Service) -> tuple[str, str] | None:
@@ -117,18 +163,21 @@ def _for_production(application: Application, service: Service, key: str, value:
     return right.upper() if value.isupper() else right.title() if value.istitle() else right
 
 
-def check(application: Application, service: Service) -> Iterator[Finding]:
-    """Warn of a service on a public route that runs for development."""
+def check_server(application: Application, service: Service) -> Iterator[Finding]:
+    """Warn of a development server on a public route."""
     name = service.name
     if found := development_server(application, service):
         text = f"{name} runs a development server ({found[1]}) on a public route"
         yield warning(found[0], text, "Build and start it for production.", RULE)
-    for place, line in commands_of(application, service):
-        if wipe := _WIPES.search(line):
-            text = f"{name} empties its database at each start ({wipe[0]})"
-            yield warning(place, text, "Remove that command.", RULE)
+
+
+def check_variables(
+    application: Application, service: Service, reported: Collection[str]
+) -> Iterator[Finding]:
+    """Warn of the variables for development on a public route, apart from those in `reported`."""
+    name = service.name
     for key, value in service.environment.items():
-        if _DEBUG.fullmatch(f"{key}={value}"):
+        if _DEBUG.fullmatch(f"{key}={value}") and key not in reported:
             right = _for_production(application, service, key, value)
             remedy = f"Write {key}={right}." if right else "Write its value for production."
             text = f"{name} runs with {key}={value} on a public route"

@@ -13,7 +13,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ...module_utils.model.findings import Finding, warning
-from .development import RULE, named_files
+from .development import named_files
 from .model import Application, Service
 
 _MODULE = "DJANGO_SETTINGS_MODULE"
@@ -51,13 +51,18 @@ def _constant(text: str, name: str) -> tuple[int, object]:
     return 0, None
 
 
-def check_debug(application: Application, service: Service) -> Iterator[Finding]:
+def constant_debug(application: Application, service: Service) -> str:
+    """Return FILE:LINE of the setting DEBUG = True, or ""."""
     file = _settings_file(application, service)
     line, value = _constant(application.text(file) if file else "", "DEBUG")
-    if value is True:
-        text = f"{service.name} runs with DEBUG = True on a public route"
-        remedy = "Write DEBUG = False, or read it from a variable."
-        yield warning(f"{file}:{line}", text, remedy, RULE)
+    return f"{file}:{line}" if value is True else ""
+
+
+def debug_variables(application: Application, service: Service) -> list[str]:
+    """Return the variables that the setting DEBUG reads."""
+    file = _settings_file(application, service)
+    text = application.text(file) if file else ""
+    return re.findall(r"(?m)^DEBUG *=(?! *not\b)[^#\n]*?[\"'](\w*DEBUG\w*)[\"']", text)
 
 
 def check_hosts(application: Application, service: Service, domain: str) -> Iterator[Finding]:

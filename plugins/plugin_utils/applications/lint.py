@@ -12,15 +12,16 @@ from pathlib import Path
 
 from ...module_utils.dialect.networks import DATABASE_PORTS
 from ...module_utils.dialect.site_variable import DOMAIN, site_variables
-from ...module_utils.model.findings import Finding, Level, warning
+from ...module_utils.model.findings import Finding, warning
 from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.route_labels import rules_of
 from ...module_utils.stackfile.routes import EDGE, full_name
 from ...module_utils.stackfile.schema import as_mapping, networks_of
-from . import data, development, django, example_env, mounts, secrets, trust
+from . import data, debuggers, django, example_env, mounts, secrets, trust, wipes
 from .addresses import SITE, addresses_in, url_parts
 from .kinds import MQTT, is_console, is_database, is_private, lacks_login
 from .model import Application, Service, place_in
+from .on_server import ServerApplication
 from .proxies import PROXIES, Proxy, proxies_of
 from .sources import Sources, mounted_texts
 from .unset import unset_of
@@ -168,10 +169,9 @@ def _overridden(
     before: Application, after: Application, routed: Collection[str], proxies: Mapping[str, Proxy]
 ) -> Iterator[Finding]:
     """Report what the override file has taken away. `before` has only the user's files."""
-    yield from mounts.hidden(before, after)
     yield from data.check_dropped(before, after)
     for found in mounts.empty_images(before, after):
-        yield replace(found, level=Level.WARNING, rule=data.CERTAIN)
+        yield replace(found, rule=data.CERTAIN)
     for name in sorted(before.services.keys() & set(routed)):
         service = before.services[name]
         has_tls = any(443 in (port.published, port.target) for port in service.ports)
@@ -192,22 +192,19 @@ def check(
     `planned` has the texts that replace files on the disk, such as the vault's.
     """
     routes = [as_mapping(route) for route in definition.routes if not route.get("redirect")]
-    if not (routes or definition.is_compose):
-        return []
     paths = [Path(os.path.abspath(path)) for path in paths]
     values = site_variables(definition) | dict(values)
     try:
-        application = Application(paths, values, planned, definition.profiles)
+        application = ServerApplication(paths, definition, values, planned)
     except ValueError:
         return []  # only Docker's client can read the files
+    found = list(wipes.check(application))
+    if not (routes or definition.is_compose):
+        return found
     proxies, domain = proxies_of(application), values.get(DOMAIN, "")
     public = [str(one["service"]) for one in routes if not (one.get("allow") or one.get("users"))]
-    found = [
-        finding
-        for name in sorted(behind(application, proxies, public))
-        for rule in (development.check, django.check_debug)
-        for finding in rule(application, application.services[name])
-    ]
+    for name in sorted(behind(application, proxies, public)):
+        found += debuggers.check(application, application.services[name])
     if not definition.is_compose:
         return list(dict.fromkeys(found))
     routed = [str(one["service"]) for one in routes]
@@ -225,10 +222,9 @@ def check(
             found += _proxy(application, name, proxies[name], domain) if name in proxies else ()
         for name, sources in built.items():
             found += trust.check(application.services[name], sources)
-    names = [path.name for path in paths]
-    if OVERRIDE in names[1:]:
-        count = names.index(OVERRIDE, 1)
-        before = Application(paths[:count], values, planned, definition.profiles)
+    if (before := application.before) and application.lists:
+        count = len(before.paths)
+        found += application.lists.findings(application)
         found += _overridden(before, application, routed, proxies)
         found += _external_networks(application, definition.shared_networks)
         found += example_env.unused_example(application)

@@ -7,12 +7,12 @@ from __future__ import annotations
 import os
 import posixpath
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from pathlib import Path
 
 from ...module_utils.lint.database_images import POSTGRES, POSTGRES_17
-from ...module_utils.model.findings import Finding, error, warning
+from ...module_utils.model.findings import Finding, error
 from ...module_utils.model.references import parse_reference
 from ...module_utils.stackfile.compose import Volume
 from ...module_utils.stackfile.mounts import is_within
@@ -130,18 +130,15 @@ def empty_images(application: Application, after: Application | None = None) -> 
                 yield error(str(service.dockerfile), text, f"Add the line: COPY . {mount.target}")
 
 
-def hidden(before: Application, after: Application) -> Iterator[Finding]:
-    """Report the mounts that the user's files have gained since the override file listed them."""
-    for name in sorted(before.services.keys() & after.services.keys()):
-        service, kept = before.services[name], after.services[name]
-        targets = {mount.target for mount in (*kept.mounts, *of_sources(before, service))}
-        if POSTGRES in targets:
-            targets |= {mount.target for mount in for_new_postgres(service)}
-        for mount in service.mounts:
-            is_project = mount.kind == "bind" and before.folder.is_relative_to(
-                before.path(mount.source)
-            )
-            if mount.target not in targets and not is_project:
-                text = f"this list replaces the volumes of {name}, and lacks {mount.target}"
-                remedy = "Add that mount here, or its data is lost with each task."
-                yield warning(after.place(kept, "volumes"), text, remedy, "volume-overridden")
+def for_development(
+    application: Application, service: Service, home: Path, listed: Collection[str]
+) -> list[Volume]:
+    """Return the user's mounts that a server lacks.
+
+    `home` is a folder of the project, and `listed` are the targets in the override file.
+    """
+    unused = [
+        mount for mount in service.mounts if is_unused_project(application, service, mount, home)
+    ]
+    moved = for_new_postgres(service) if POSTGRES in listed else []
+    return [*of_sources(application, service), *unused, *moved]

@@ -60,14 +60,14 @@ def git_names(folder: Path, *words: str | Path) -> list[str]:
     with suppress(OSError), tempfile.TemporaryDirectory() as scratch:
         for options in ([], ["--git-dir", scratch, "--work-tree", str(folder)]):
             if options:  # .gitignore also counts before `git init`
-                _git(folder, "init", "--quiet", "--bare", scratch)
-            done = _git(folder, *options, "ls-files", "-z", *words)
+                git(folder, "init", "--quiet", "--bare", scratch)
+            done = git(folder, *options, "ls-files", "-z", *words)
             if not done.returncode:
                 return os.fsdecode(done.stdout).split("\0")[:-1]
     return []
 
 
-def _git(folder: Path, *words: str | Path) -> subprocess.CompletedProcess[bytes]:
+def git(folder: Path, *words: str | Path) -> subprocess.CompletedProcess[bytes]:
     command = ["git", "-C", folder, *words]
     return subprocess.run(command, input=b"", capture_output=True, check=False)
 

@@ -11,7 +11,7 @@ from ...module_utils.stackfile.compose import Port
 from ...module_utils.stackfile.conversion import StackFile
 from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.schema import as_list
-from ..stackfile import plain_stacks
+from . import on_server
 from .kinds import is_private, is_tool
 from .model import Application, Target
 from .proxies import PROXIES, Proxy, labelled_port
@@ -29,7 +29,7 @@ def read(
 ) -> StackFile:
     """Read the files as a release will. Raises ValueError with their errors."""
     definition = Definition(dialect="compose", files=[str(file) for file in files])
-    stack = plain_stacks.read(stack_folder, definition, given or {}).read
+    stack = on_server.read(stack_folder, definition, given or {}).read
     if stack.findings:
         raise ValueError("\n".join(map(str, stack.findings)))
     return stack

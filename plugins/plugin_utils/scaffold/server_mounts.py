@@ -32,7 +32,8 @@ MOST_CARRIED = 50
 class Mounts:
     """A service's entries of `volumes`. Without `reasons`, they are those of the user's files."""
 
-    entries: list[Any] = field(default_factory=list)
+    kept: list[Any] = field(default_factory=list)  # the user's entries that stay
+    entries: list[Any] = field(default_factory=list)  # those that the override file adds
     reasons: list[str] = field(default_factory=list)
     written: list[Any] = field(default_factory=list)  # the entries that replace writable folders
 
@@ -106,7 +107,7 @@ class MountPlan:
                 result.reasons.append(f"It has no use for the project at {mount.target}.")
                 continue
             new, reasons = self._replaced(service, mount)
-            result.entries.append(new or written)
+            (result.entries if new else result.kept).append(new or written)
             result.reasons += reasons
             is_folder = new or _is_written_folder(application, mount)
             if is_folder and mount.kind == "bind" and not mount.read_only:

@@ -17,12 +17,14 @@ from ...module_utils.stackfile.compose import Port
 from ...module_utils.stackfile.route_labels import rules_of
 from ...module_utils.stackfile.routes import full_name
 from ...module_utils.stackfile.schema import as_list, networks_of, pairs
+from ..applications import debuggers
 from ..applications import development as application_development
 from ..applications import mounts as application_mounts
 from ..applications.addresses import SITE, addresses_in, url_parts
 from ..applications.kinds import is_console, is_database, is_private, lacks_login
 from ..applications.lint import behind
 from ..applications.model import Application, Service, Target, mount_of, ports_of
+from ..applications.override_lists import OTHERS_STAY
 from ..applications.proxies import COMPANIONS, PROXIES, Proxy, labelled_port
 from ..applications.unset import unset_of
 from .server_mounts import MountPlan, Mounts, owner_job, user_of
@@ -149,7 +151,9 @@ class _Planner:
     def set_mounts(self, service: Service, mounts: Mounts, root: Path) -> None:
         application = self.application
         if mounts.reasons:
-            self._change(service, ["volumes"], mounts.entries, " ".join(mounts.reasons))
+            # The list only adds mounts, because each release leaves out those for development.
+            path, reason = ("services", service.name, "volumes"), " ".join(mounts.reasons)
+            self.result.changes.append(Change(path, mounts.entries, f"{reason} {OTHERS_STAY}"))
         if job := owner_job(application, service, mounts):
             name, user = f"{service.name}-owner", user_of(service)
             reason = f"It runs first, and makes the volumes of {service.name} writable for {user}."
@@ -157,7 +161,7 @@ class _Planner:
             self.jobs[service.name] = name
         elif mounts.written and service.body.get("user") and is_database(service):
             self._change(service, ["user"], [], "Its image's own user can write to the volume.")
-        for mount in map(mount_of, mounts.entries):
+        for mount in map(mount_of, mounts.kept):
             if application_mounts.holds_project(application, mount, root):
                 text = f"{service.name} mounts the whole project, which the servers do not have"
                 remedy = (
@@ -183,6 +187,12 @@ class _Planner:
                 subject = f"The build argument {name}" if is_argument else name
                 reason = f"{subject} was for development, and is now {value}, as in the Dockerfile."
                 self._change(service, [*keys, name], value, reason)
+        switched_on = debuggers.variables(application, service)
+        for name, off in switched_on.items() if service.name in self.front else ():
+            path = ("services", service.name, "environment", name)
+            if not any(change.path == path for change in self.result.changes):
+                reason = f"{name} is now {off}, because debug pages show secrets to any client."
+                self._change(service, ["environment", name], off, reason)
 
     def _site_ports(self, service: Service) -> set[int]:
         """Return the ports of a service that the edge or the site's proxies reach."""

@@ -13,6 +13,7 @@ from pathlib import Path
 
 from ...module_utils.stackfile import relative_mounts
 from ...module_utils.stackfile.conversion import StackFile
+from ...module_utils.volumes import local_folder
 from .env_files import NONE_STORED, Stored
 
 
@@ -29,6 +30,8 @@ def carry(
     """
     disk = _Disk(beside, root.resolve(), stored)
     relative_mounts.carry(stack, disk, as_compose)
+    for volume, path in stack.data_folders.items():
+        stack.data_folders[volume] = os.path.normpath(beside / path)
     return [beside / path for path, kind in disk.kinds.items() if kind == "file"]
 
 
@@ -68,6 +71,14 @@ class _Disk:
             if any(parent.is_relative_to(real) for parent in above):
                 raise _problem(entry, "it links to a folder that contains it")
             yield from self._walk(entry, (*above, real)) if entry.is_dir() else [entry]
+
+    def databases(self, path: str) -> list[str]:
+        if self.kind(path) == "file":
+            return ["."] if local_folder.is_database(self.beside / path) else []
+        return local_folder.content(self.beside / path).databases
+
+    def tracked(self, path: str) -> list[str]:
+        return local_folder.tracked_files(self.beside / path)
 
     def read(self, path: str, most: int) -> tuple[bytes, bool]:
         file = self.beside / path

@@ -63,20 +63,21 @@ def django(folder, settings="", files=(), **keys):
         ('ALLOWED_HOSTS = [os.environ["HOST"]]', ""),
         ("ALLOWED_HOSTS = []\nALLOWED_HOSTS.extend(more)", ""),
         ("ALLOWED_HOSTS = []\nfrom .local import *", ""),
-        ("DEBUG = True\nif DEBUG: pass", "route-development"),
+        ("DEBUG = True\nif DEBUG: pass", "route-debugger"),
         ("DEBUG = True\nif server: DEBUG = False", ""),
         ("DEBUG = (", ""),
     ],
 )
 def test_hard_coded_django_hosts_and_debug_mode_are_reported(tmp_path, settings, rule):
     site = django(tmp_path, settings, command="manage.py migrate")
-    assert site.warnings() == [(rule, "shop/settings.py:1")] * bool(rule)
+    found = [(one.rule, one.where) for one in site.findings()]
+    assert found == [(rule, f"{tmp_path}/shop/settings.py:1")] * bool(rule)
 
 
 def test_the_file_in_django_settings_module_is_checked(tmp_path):
     environment = {"DJANGO_SETTINGS_MODULE": "shop.live"}
     site = django(tmp_path, "", {"shop/live.py": "\nDEBUG = True"}, environment=environment)
-    assert site.warnings() == [("route-development", "shop/live.py:2")]
+    assert [one.where for one in site.of_rule("route-debugger")] == [f"{tmp_path}/shop/live.py:2"]
 
 
 @pytest.mark.parametrize(

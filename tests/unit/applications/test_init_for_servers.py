@@ -18,11 +18,11 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications im
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
     lint as application_lint,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import on_server
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import (
     compose_project,
     project,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
 from tests.unit import compose_judge
 from tests.unit.oracles import needs_compose
 from tests.unit.scaffold.test_compose_project import CLONE, COMMAND, plan
@@ -59,7 +59,7 @@ class Site:
         return Definition(dialect="compose", files=self.files, routes=routes)
 
     def stack(self, **route):
-        stack = plain_stacks.read(self.home, self.definition(**route), {}).read
+        stack = on_server.read(self.home, self.definition(**route), {}).read
         assert not stack.findings
         return stack
 
@@ -219,7 +219,7 @@ def test_compose_reads_the_override_as_a_release_does(tmp_path, case, options, t
     for name, body in theirs.items():
         assert body.get("environment") == ours[name].get("environment")
         assert len(body.get("ports", ())) == len(ours[name].get("ports", ()))
-        assert "build" not in body or "volumes" not in body
+        assert "build" not in body or "volumes" not in ours[name]
     before = contents(CASES / case)
     assert {name: contents(tmp_path)[name] for name in before} == before
 
@@ -260,7 +260,8 @@ def test_a_development_server_is_found_in_scripts_behind_a_proxy(tmp_path):
         "package.json": '{"scripts": {"start": "nodemon a.js"}}',
     }
     site = Site(tmp_path, files)
-    assert site.warnings() == [("route-development", one) for one in ("package.json", "go.sh:5")]
+    assert site.warnings() == [("route-development", "package.json")]
+    assert [one.where for one in site.of_rule("database-wipe")] == [f"{tmp_path}/go.sh:5"]
     assert site.warnings(allow=["192.0.2.0/24"]) == []
 
 
@@ -324,20 +325,6 @@ def test_traefik_is_left_out_unless_it_guards_the_service(tmp_path, middleware, 
     assert site.target == target
     assert not theirs["networks"]["outer"].get("external")
     assert ("`blog.test`" in str(theirs["services"]["app"])) == (middleware == "auth")
-
-
-@needs_compose
-def test_only_source_mounts_are_dropped_and_later_mounts_are_reported(tmp_path):
-    mounts = ["./src:/app/src", "/app/src/node_modules", "./media:/app/media", "${V:-db}:/db"]
-    web = {"build": ".", "ports": ["81:81"], "volumes": mounts}
-    files = {"Dockerfile": "FROM node\nWORKDIR /app\nCOPY . .", "src/a.js": "1", "media/a.js": "1"}
-    site = Site(tmp_path, {"compose.yml": compose(["db"], web=web), **files})
-    targets = [mount["target"] for mount in site.by_compose()["services"]["web"]["volumes"]]
-    assert (targets, site.warnings()) == (["/app/media", "/db"], [])
-    assert "${V:-db}" in (tmp_path / OVERRIDE).read_text()
-    mounts.append("new:/uploads")
-    (tmp_path / "compose.yml").write_text(compose(["db", "new"], web=web))
-    assert [rule for rule, _place in site.warnings()] == ["volume-overridden"]
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,6 @@ import subprocess
 from pathlib import Path
 
 import pytest
-import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import inventory
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
@@ -32,9 +31,8 @@ def mounts(site, name="web"):
 
 
 def lost(site):
-    """Return the level and the place of each finding, as the project's own lint gives them."""
-    wishes = yaml.safe_load((site.home / "definition.yml").read_text())["stack_definition"]["lint"]
-    found = lint.judge([one for one in site.findings() if one.rule in RULES], wishes)
+    """Return the level and the place of each finding."""
+    found = lint.judge([one for one in site.findings() if one.rule in RULES], {})
     return [f"{one.level} {one.where.removeprefix(f'{site.folder}/')}" for one in found]
 
 

@@ -41,7 +41,7 @@ def rules(stack):
 @pytest.mark.parametrize(
     ("name", "expected"),
     [
-        ("absolute-bind", ["bind-host"]),
+        ("absolute-bind", []),
         ("duration-zero", []),
         ("image-and-build", ["compose-built"]),
         ("pid-host", ["compose-unsupported"]),
@@ -101,9 +101,9 @@ FINDINGS = {
     "a bridge": (BRIDGE, []),
     "a carried file": ({**web(volumes=["./a.conf:/a.conf"]), "a.conf": "a"}, []),
     "a data folder": (web(volumes=["./data:/data"]), []),
-    "data that is not copied": ({**web(volumes=["./d:/data"]), "d/a": "a"}, ["bind-written"]),
+    "local data": ({**web(volumes=["./d:/data"]), "d/a": "a"}, ["data-not-imported"]),
     "a path of every node": (web(volumes=["/etc/localtime:/etc/localtime:ro"]), []),
-    "a path to read": (web(volumes=["/srv/a:/a:ro"]), ["bind-host"]),
+    "a path to read": (web(volumes=["/srv/a:/a:ro"]), []),
     "a name for the build": ({**web(build="."), "Dockerfile": "FROM a"}, []),
 }
 

@@ -11,13 +11,14 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect.mounts 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import image_files
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import hidden_code
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import StackConfig
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
     conversion,
     dialect,
     routes,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import volume_commands
 from ansible_collections.monsterstack.swarm.tests.unit.dialect import test_images
 from ansible_collections.monsterstack.swarm.tests.unit.dialect.test_translation import (
     ROUTES,
@@ -54,8 +55,12 @@ def plan(manager, files, definition=None, **options):
 
 
 def warnings(document, running=None, files=()):
-    found = hidden_code.check(compose.parse(document), running or {}, lambda *_images: list(files))
-    return [one.problem for one in found]
+    return [one.problem for one in findings(document, running, files)]
+
+
+def findings(document, running, files, commands=""):
+    parsed = compose.parse(document)
+    return hidden_code.check(parsed, running or {}, lambda *_: list(files), lambda _: commands)
 
 
 @pytest.mark.parametrize(
@@ -82,13 +87,6 @@ def test_only_a_built_service_keeps_an_anonymous_volume_anonymous(
     tmp_path, files, definition, expected
 ):
     assert sources(translated(tmp_path, files, **definition)) == expected
-
-
-@pytest.mark.parametrize(("path", "rules"), [(NEXT, []), ("/app/uploads", ["volume-renewed"])])
-def test_a_renewed_folder_that_may_have_data_gets_a_warning(tmp_path, path, rules):
-    document = compose.parse(translated(tmp_path, web(build=".", volumes=[path])))
-    found = lint.lint(document, "shop", lint.Swarm())
-    assert [one.rule for one in found if one.rule.startswith("volume-")] == rules
 
 
 @needs_client
@@ -138,13 +136,52 @@ def test_an_existing_volume_stays_as_an_earlier_version_rendered_it(manager, kno
         ),
     ],
 )
-def test_a_named_volume_over_changed_files_gets_a_warning(mounts, files, count):
+def test_a_named_volume_over_changed_files_is_reported(mounts, files, count):
     document = {"services": {"web": {"image": NEW, "volumes": mounts}}}
     document["volumes"] = {"static": None, "other": {}}
     live = {"image": OLD, "digest": OLD[-71:], "volumes": {"/app/static": "shop_static"}}
     found = warnings(document, {"web": live}, files)
     assert len(found) == count
     assert all(files[0] in text for text in found)
+
+
+@pytest.mark.parametrize(
+    ("target", "file", "commands", "levels"),
+    [
+        ("/app/static", "a.css", "gunicorn shop", ["error"]),
+        ("/app/static", "a.css", "python manage.py collectstatic --noinput", []),
+        ("/app", "views.py", "python manage.py collectstatic --noinput", ["error"]),
+        ("/app/static", "a.css", "cp -a /app/static.built/. /app/static && serve", []),
+        ("/app/static", "a.css", 'rsync -a /built/ "$TARGET"', ["warning"]),
+        ("/app/node_modules", "a.js", "npm ci", ["warning"]),
+        ("/app/data", "a.db", "serve", ["warning"]),
+        ("/app/media", "a.png", "serve", ["warning"]),
+    ],
+)
+def test_hidden_files_are_an_error_unless_they_are_data_or_get_renewed(
+    target, file, commands, levels
+):
+    document = {"services": {"web": {"image": NEW, "volumes": [f"files:{target}"]}}}
+    document["volumes"] = {"files": None}
+    live = {"image": OLD, "digest": OLD[-71:], "volumes": {target: "shop_files"}}
+    found = findings(document, {"web": live}, [f"{target}/{file}"], commands)
+    assert [one.level for one in found] == levels
+
+
+def test_a_start_script_counts_among_the_commands_for_a_volume(tmp_path):
+    files = {
+        "compose.yml": "services: {web: {build: .}, other: {image: a, command: rsync}}",
+        "Dockerfile": 'FROM python\nCOPY . .\nENTRYPOINT ["./start.sh"]',
+        "start.sh": "if true; then\n  ./manage.py collectstatic\nfi\n# cp a b\n",
+    }
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+    config = StackConfig("shop", "1", compose_paths=[str(tmp_path / "compose.yml")])
+    services = {"web": {"image": NEW, "volumes": ["static:/s"]}, "other": {"image": "a"}}
+    commands = volume_commands.commands_of(config, {"services": services}, "static")
+    assert "collectstatic" in commands
+    assert "cp a b" not in commands
+    assert "rsync" not in commands
 
 
 class Images:

@@ -55,7 +55,7 @@ def read(folder, *entries, other=None, **sections):
     services |= {"other": {"image": "nginx", **other}} if other else {}
     (folder / "docker-stack.yml").write_text(json.dumps({"services": services, **sections}))
     stack = plain_stacks.read(folder, Definition(), {}).read
-    assert all(RULES[one.rule].level == one.level for one in stack.remarks)
+    assert all(one.rule in RULES for one in stack.remarks)
     return stack
 
 
@@ -109,6 +109,25 @@ def test_an_empty_file_becomes_a_template_that_renders_empty(shop):
     assert [one.rule for one in stack.remarks] == ["bind-written"]
 
 
+@pytest.mark.parametrize(
+    ("entry", "command", "expected"),
+    [
+        ("./site.conf:/srv/.env", "", "warning bind-written"),
+        ("./site.conf:/srv/.env:ro", "", "notice bind-carried"),
+        ("./site.conf:/srv/settings.json", "", "warning bind-written"),
+        ("./site.conf:/etc/a.conf", "cat /etc/a.conf", "notice bind-carried"),
+        ("./site.conf:/etc/a.conf", "sh -c 'date >> /etc/a.conf'", "warning bind-written"),
+        ("./site.conf:/etc/a.conf", "sed -i s/a/b/ /etc/a.conf", "warning bind-written"),
+        ("./rows:/app/rows", "", "error mount-data"),
+        ("./rows:/app/rows:ro", "", "notice bind-carried"),
+    ],
+)
+def test_a_file_that_a_service_may_write_to_is_named(shop, entry, command, expected):
+    (shop / "rows").write_bytes(b"SQLite format 3\0")
+    stack = read(shop, other={"volumes": [entry], "command": command})
+    assert [f"{one.level} {one.rule}" for one in stack.remarks] == [expected]
+
+
 def test_inner_mounts_override_the_files_of_a_folder(shop):
     stack = read(shop, "./html:/srv", "./site.conf:/srv/index.html", "/srv/img")
     assert files(stack) == {"/srv/index.html": b"a=1\n"}
@@ -140,8 +159,8 @@ FOLDERS = {
     "./a/b.c:/etc/conf.d": ("dir-a-b-c", "bind-data"),
     "../state:/state": ("dir-up-state", "bind-data"),
     "./kept:/srv": ("dir-kept", "bind-data"),
-    "./db:/var/lib/mysql": ("dir-db", "bind-written"),
-    "./html:/app/uploads": ("dir-html", "bind-written"),
+    "./db:/var/lib/mysql": ("dir-db", "bind-data data-not-imported"),
+    "./html:/app/uploads": ("dir-html", "bind-data data-not-imported"),
     "./db:/data:ro": (None, "bind-carried"),
     "./db:/docker-entrypoint-initdb.d": (None, "bind-carried"),
     "./html:/var/lib/grafana/dashboards": (None, "bind-carried"),
@@ -154,7 +173,7 @@ def test_data_folders_become_volumes_and_other_folders_become_configs(shop, entr
     stack = read(shop, entry)
     assert bool(files(stack)) == (volume is None)
     assert stack.document["services"]["web"]["volumes"][0].get("source") == volume
-    assert [one.rule for one in stack.remarks] == [rule]
+    assert [one.rule for one in stack.remarks] == rule.split()
 
 
 def test_a_reader_shares_the_volume_of_a_writer(shop):

@@ -1,0 +1,78 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find the debuggers and debug pages that show an application's code and secrets to any client."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from ...module_utils.model.findings import Finding, error
+from . import development, django
+from .data import OVERRIDE
+from .model import Application, Service, place_in
+from .proxies import PROXIES
+
+RULE = "route-debugger"
+# The variables of Flask, Django's templates for projects, Laravel and Symfony.
+_VARIABLES = ("FLASK_DEBUG", "DJANGO_DEBUG", "APP_DEBUG")
+_OFF = {"1": "0", "true": "false", "on": "off", "yes": "no"}
+_OPTION = re.compile(
+    r"(?<![\w-])(?:--debug(?:ger)?|--inspect(?:-brk|-wait)?|debugpy(?= --listen)|runserver_plus"
+    rf"|(?:{'|'.join(_VARIABLES)})=(?i:1|true))(?![\w-]|[= ](?i:false|0)(?![\w.]))"
+)
+_IN_CODE = re.compile(r"(?m)^[^#\n]*\.run\([^)]*\b(debug *= *True)")
+
+
+def variables(application: Application, service: Service) -> dict[str, str]:
+    """Return the variables that turn a framework's debugger on, with the value for off."""
+    values = {**service.built.variables, **service.environment}
+    result = {}
+    for name in (*_VARIABLES, *django.debug_variables(application, service)):
+        value = values.get(name, "")
+        if off := _OFF.get(value.lower()):
+            result[name] = off.upper() if value.isupper() else off
+            result[name] = off.title() if value.istitle() else result[name]
+    return result
+
+
+def _in_commands(application: Application, service: Service) -> Iterator[tuple[str, str]]:
+    """Yield the place and the words that start a debugger."""
+    if PROXIES.fullmatch(service.program):
+        return  # a proxy's option only sets the level of its log
+    for place, command in development.commands_of(application, service):
+        if option := _OPTION.search(development.without_remarks(command)):
+            yield place, option[0]
+        if service.context and (script := re.search(r"\bpython[\d.]* (?:-u )?(\S+\.py)", command)):
+            for file in development.files_for(service, [script[1]]):
+                text = application.text(file)
+                if call := _IN_CODE.search(text):
+                    yield place_in(file, text, call.start(1)), call[1]
+    if option := _OPTION.search(service.environment.get("NODE_OPTIONS", "")):
+        yield application.place_of_variable(service, "NODE_OPTIONS"), option[0]
+
+
+def check(application: Application, service: Service) -> Iterator[Finding]:
+    """Report a service on a public route: a debugger as an error, other development as warnings."""
+    name, started = service.name, list(_in_commands(application, service))
+    for place, words in started:
+        text = f"{name} runs a debugger ({words}) on a public route"
+        yield error(place, text, f"Take {words} out.", RULE)
+    if not started:
+        yield from development.check_server(application, service)
+    switched_on = variables(application, service)
+    has_override = any(path.name == OVERRIDE for path in application.paths)
+    for variable, off in switched_on.items():
+        text = f"{variable} turns the debugger of {name} on, on a public route"
+        remedy = (
+            f'Write {variable}: "{off}" under services.{name}.environment in '
+            f"{OVERRIDE if has_override else application.paths[-1].name}."
+        )
+        place = str(service.dockerfile)
+        if variable in service.environment:
+            place = application.place_of_variable(service, variable)
+        yield error(place, text, remedy, RULE)
+    yield from development.check_variables(application, service, switched_on)
+    if place := django.constant_debug(application, service):
+        text = f"{name} runs with DEBUG = True on a public route"
+        yield error(place, text, "Write DEBUG = False, or read it from a variable.", RULE)
