@@ -17,10 +17,11 @@ from ansible import constants
 from ...module_utils.images import build_contexts
 from ...module_utils.stackfile.definition import FILE
 from ...module_utils.stackfile.definition_data import Definition
+from ..applications import on_server
 from ..applications.secrets import example_of
 from ..env import encrypted_files, local_edits, stack_vault
 from ..env.stack_vault import StackVault
-from ..stackfile import env_files, plain_stacks
+from ..stackfile import env_files
 from ..stackfile.env_files import EnvFile, Stored
 from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
@@ -81,7 +82,7 @@ def for_new_stack(folder: Path, inventory: Path, stack: str, is_new_project: boo
     """
     home = folder / "stacks" / stack
     files = [str(path) for path in compose_project.listed_files(home / FILE)]
-    plain = plain_stacks.read(home, Definition(dialect="compose", files=files), {}, stack)
+    plain = on_server.read(home, Definition(dialect="compose", files=files), {}, stack)
     vault = StackVault(inventory, stack, plain.value_files, Stored.of(home, {}))
     texts = dict(_first_texts(plain, vault.stored))
     if vault.path.exists() or not texts:
