@@ -38,7 +38,6 @@
           name: "{{ __stack }}"
           document: "{{ __compose_draft }}"
           volumes: "{{ __inputs.volumes }}"
-          ignored: "{{ __inputs.lint.ignore | default([], true) }}"
           volume: "{{ volume | string }}"
       register: __located
       delegate_to: "{{ survey_plan.primary }}"

@@ -297,11 +297,20 @@ class ActionModule(StackAction):
         listed = ((node.get(HOST_INFO) or {}).get("volumes") or () for node in nodes)
         facts["node_volumes"] = [name for names in listed for name in names]
         facts |= import_question.lint_options(request.config)
+        facts["network_mounts"] = self._network_mounts(request)
         facts["restores"] = bool(request.config.recorded)
         facts["returns"] = facts["restores"] or is_return(self.variables)
         facts["force"] = request.config.force
         options = {name: value for name, value in facts.items() if value}
         return {**options, "skip_checks": skip_checks(self._templar, self.variables)}
+
+    def _network_mounts(self, request: ReleaseRequest) -> dict[str, list[str]]:
+        hostvars = self.variables.get("hostvars", {})
+        return {
+            node: list(facts.get("network_mounts", ()))
+            for node, name in request.config.nodes.items()
+            if name in hostvars and (facts := hostvars[name].get(HOST_INFO))
+        }
 
     def _unnamed_volumes(self, request: ReleaseRequest) -> dict[str, list[str]]:
         """Return the anonymous volumes that the nodes see; the manager may lack their images."""
@@ -347,9 +356,7 @@ def _plan_from_facts(
     if not standing:
         return None
     config, comparison = request.config, decode(Comparison, standing)
-    digest = given_sha256(
-        text, config.before, config.volumes, config.ignored_rules, config.schedule
-    )
+    digest = given_sha256(text, config.before, config.volumes, config.schedule)
     relay_moves = comparison.relay_nodes not in ("", (config.edge or {}).get("nodes"))
     if relay_moves or comparison.given_sha256 != digest:
         return None

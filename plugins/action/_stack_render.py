@@ -69,9 +69,9 @@ class ActionModule(ControllerAction):
 def _offline(args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> str:
     """Render the stack file without a cluster. Raises ValueError for an undeployable draft."""
     inputs = args["inputs"]
-    stack, ignored = inputs["name"], inputs["lint"].get("ignore") or ()
+    stack = inputs["name"]
     swarm = lint.of_inventory(task_vars, args["pins"])
-    whole = lint.planned_document(stack, args["draft"], swarm, inputs["volumes"], ignored)
+    whole = lint.planned_document(stack, args["draft"], swarm, inputs["volumes"], inputs["before"])
     built = {
         build["repository"]: f"{image_in(args['registry'], build['repository'])}:{inputs['tag']}"
         for build in inputs["build"].values()

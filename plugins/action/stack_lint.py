@@ -62,7 +62,7 @@ class ActionModule(printing.Speaking):
             if volumes is None:
                 found = lint.lint(compose.parse(document), stack, swarm)
             else:
-                found = lint.planned_findings(stack, document, swarm, volumes, args["ignore"])
+                found = lint.planned_findings(stack, document, swarm, volumes, args["jobs"])
             lasting, before = jobs.split(document, args["jobs"])
             whole = {**lasting, "services": {**lasting["services"], **before}}
             found += swarmkit.check(stack, whole, swarm.free, subnet_size=_subnet_size(task_vars))

@@ -18,7 +18,7 @@ class ActionModule(Speaking):
     ) -> dict[str, Any]:
         given = self._task.args
         standing, text = given.get("standing"), given.get("compose_text")
-        beside = (given.get("jobs") or (), given.get("volumes"), given.get("ignore") or ())
+        beside = (given.get("jobs") or (), given.get("volumes"))
         made_of = given_sha256(text, *beside) if standing and text else None
         if made_of and standing["given_sha256"] == made_of:
             return {"changed": False, **standing}

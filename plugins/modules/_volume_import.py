@@ -23,7 +23,7 @@ options:
     required: true
   stack:
     description: With V(located), the stack's C(name), its C(document), the definition's C(volumes),
-      the C(ignored) lint rules, and the wanted C(volume).
+      and the wanted C(volume).
     type: dict
   target:
     description: With V(inspected), RV(target).
@@ -93,7 +93,7 @@ def locate(engine: Engine, stack: Api) -> imports.Target:
     return imports.locate(
         name,
         stack["volume"],
-        volumes.prepared(name, stack["document"], stack["volumes"] or {}, stack["ignored"]),
+        volumes.prepared(name, stack["document"], stack["volumes"] or {}),
         volumes.cluster_of(name, nodes, own, tasks),
         restores.mounted(services, tasks, nodes),
     )

@@ -41,10 +41,12 @@ RETURN = r"""
 volumes:
   description: C(driver), C(options) without passwords and C(empty) by name; no keys if missing.
     C(compose) has the running containers of Docker Compose that can write to it.
+    C(versions) has a server and its version for each version file of a database.
   returned: success
   type: dict
 paths:
-  description: C(empty) and C(remote) by path; no keys if missing, and no entry if unreadable.
+  description: C(empty), C(remote) and C(versions) by path; no keys if missing, and no entry if
+    unreadable.
   returned: success
   type: dict
 writes:
@@ -62,7 +64,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.stackfile.mounts import Mount, masked
-from ..module_utils.volumes import folders
+from ..module_utils.volumes import folders, version_files
 
 
 def inspect_volume(engine: Engine, name: str) -> dict[str, Any]:
@@ -84,7 +86,14 @@ def inspect_volume(engine: Engine, name: str) -> dict[str, Any]:
         "options": masked(mount.options),
         "empty": empty,
         "compose": writers,
+        "versions": version_files.versions(found["Mountpoint"]) if mount.is_plain else [],
     }
+
+
+def inspect_path(path: str) -> dict[str, Any]:
+    """Return one entry of the result's `paths`. Raises OSError."""
+    entry = folders.look(path)
+    return {**entry, "versions": version_files.versions(path)} if entry else {}
 
 
 def try_writes(wanted: list[dict[str, Any]]) -> tuple[str, dict[str, str]]:
@@ -124,7 +133,7 @@ def main() -> None:
     for path in params["paths"]:
         if not (dead and Mount("bind", path, "").is_shared):
             with suppress(OSError):
-                paths[path] = folders.within(partial(folders.look, path))
+                paths[path] = folders.within(partial(inspect_path, path))
     volumes: dict[str, Any] = {}
     try:
         engine = Engine(params["docker_host"])

@@ -252,6 +252,11 @@ unmounted:
   returned: always
   type: list
   elements: str
+network_mounts:
+  description: The mount points of network file systems.
+  returned: if the host has one
+  type: list
+  elements: str
 left_root:
   description:
     - The engine's usual folder if a node's data are there, while the engine uses another one and is

@@ -70,11 +70,6 @@ options:
       - With it, also if it is empty, services are pinned to the nodes with their local volumes.
         M(monsterstack.swarm.stack_lint) then says which nodes get the labels.
     type: dict
-  ignore:
-    description: Lint rules that the stack may break. With V(volume-moves) nothing is pinned.
-    type: list
-    elements: str
-    default: []
   recreate:
     description:
       - Services that may be removed and created again where Swarm cannot update them in place.
@@ -459,7 +454,6 @@ def main() -> None:
             "services": {"type": "list", "elements": "str", "default": []},
             "jobs": {"type": "list", "elements": "str", "default": []},
             "volumes": {"type": "dict"},
-            "ignore": {"type": "list", "elements": "str", "default": []},
             "recreate": {"type": "list", "elements": "str", "default": []},
             "standing": {"type": "dict"},
             "release": {"type": "int"},

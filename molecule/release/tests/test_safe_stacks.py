@@ -29,7 +29,9 @@ def test_a_loopback_port_is_published_only_if_it_already_was(make_stack):
 
     release("8085:80", "127.0.0.1:8086:81")
     assert ".vault-password" not in stack.inside("ls", "-A", "/app")
-    assert {"image-volume", "port-loopback"} <= {found["rule"] for found in findings("lint")}
+    assert "port-loopback" in {found["rule"] for found in findings("lint")}
+    (mount,) = cluster().service("local_web")["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"]
+    assert (mount["Target"], mount["Source"][:15]) == ("/state", "local_web-state")
 
     specs = cluster().specs()
     release("127.0.0.1:8085:80", "127.0.0.1:8086:81")

@@ -67,6 +67,6 @@ def test_edits_that_would_show_other_data_are_rejected_before_anything_changes(m
     assert "edit_" not in cluster().node("w2").run("docker volume ls -q")
 
     stack.write(before | {"moved": after["moved"]}, {"data": {}, "bound": bound("/srv/a")})
-    stack.succeed(force=True)
+    stack.succeed(skip_checks="data-left-behind")
     assert stack.node("moved").name == "w2"
     assert w1.run("ls /var/lib/docker/volumes/edit_data/_data") == "file\n"

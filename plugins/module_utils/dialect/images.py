@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import copy
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..model.references import familiar, parse_reference
@@ -54,6 +54,12 @@ def usual_folders(service: Service) -> list[str]:
     return [DATA_FOLDERS[name]]
 
 
+def data_paths(declared: Iterable[str]) -> set[str]:
+    """Return the paths among an image's VOLUMEs that hold something for the next container."""
+    paths = set(map(absolute, declared)) - set(UNUSED)
+    return {path for path in paths if not _SCRATCH.fullmatch(path)}
+
+
 def listening_check(port: int) -> dict[str, Any]:
     """Return a health check that passes once others can connect to a TCP port. It needs a shell."""
     listens = f":{port:04X}.0A"
@@ -85,8 +91,7 @@ def completed(document: Mapping[str, Any], images: Mapping[str, ImageConfig]) ->
         draft = Draft(name, result["services"][name], result, notes[name])
         draft.notes.image = image
         if draft.notes.keeps_volumes:
-            paths = set(map(absolute, image.volumes)) - set(UNUSED)
-            keep_volumes(draft, (path for path in paths if not _SCRATCH.fullmatch(path)))
+            keep_volumes(draft, data_paths(image.volumes))
         revise_order(draft)
         if not draft.body.get("healthcheck"):
             _add_check(draft, image)

@@ -117,6 +117,11 @@ def volume_key(service: str, path: str) -> str:
     return f"{service}-{last}-{sha256(path)[:6]}"
 
 
+def is_volume_key(key: str, service: str) -> bool:
+    """Return whether `volume_key` can give this name to a path of the service."""
+    return bool(re.fullmatch(rf"{re.escape(service)}-[a-zA-Z0-9]+-[0-9a-f]{{6}}", key))
+
+
 def _define_volume(draft: Draft, path: str) -> str:
     name = volume_key(draft.name, path)
     section(draft.document, "volumes", name)

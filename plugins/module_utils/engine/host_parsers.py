@@ -10,6 +10,8 @@ import struct
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ..stackfile.mounts import NETWORK_TYPES
+
 
 def parse_os_release(text: str) -> dict[str, Any]:
     """Parse os-release(5) into {id, version_id, codename, pretty_name}."""
@@ -125,6 +127,13 @@ def _address(text: str) -> str:
     words = [int(text[i : i + 8], 16) for i in range(0, len(text), 8)]
     packed = struct.pack(f"={len(words)}I", *words)
     return socket.inet_ntop(socket.AF_INET if len(words) == 1 else socket.AF_INET6, packed)
+
+
+def network_mounts(mounts: str) -> list[str]:
+    """Return the mount points of network file systems in the text of /proc/self/mounts."""
+    entries = (line.split() for line in mounts.splitlines())
+    points = (entry[1] for entry in entries if entry[2:] and entry[2].startswith(NETWORK_TYPES))
+    return sorted({point.replace("\\040", " ") for point in points})
 
 
 def missing_mounts(fstab: str, mounts: str, folder: str) -> list[str]:

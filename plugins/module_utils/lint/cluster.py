@@ -6,10 +6,11 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import Any
 
 from ..engine import host
-from ..engine.client import Engine, EngineError, short_name, stack_filter
+from ..engine.client import Engine, EngineError, stack_filter
 from ..model import bundled, placement, references, subnets
 from ..model.findings import Finding
 from ..model.run_labels import labels_of
@@ -18,8 +19,18 @@ from ..release import volumes
 from ..stackfile import compose, relay
 from ..stackfile.route_claims import claims
 from ..stackfile.route_labels import are_read
-from . import data, dropped, first_content, lost_variables, neighbours, runner, swarmkit
+from . import (
+    data,
+    database_versions,
+    dropped,
+    first_content,
+    lost_variables,
+    neighbours,
+    runner,
+    swarmkit,
+)
 from .capacity import room_lines
+from .data_facts import Release, good_files
 from .facts import Image, Swarm
 from .labels import middlewares_of
 
@@ -41,6 +52,15 @@ def image_facts(engine: Engine, image: str, platforms: frozenset[str] | None) ->
         return Image(platforms)
     config = found.get("Config") or {}
     return Image(platforms, bool(config.get("Healthcheck")), tuple(config.get("Volumes") or ()))
+
+
+def image_environment(engine: Engine, image: str) -> dict[str, str]:
+    """Return an image's variables; none where this node does not have it."""
+    inspected = (
+        engine.find(f"/images/{image}/json") if references.REFERENCE.fullmatch(image) else {}
+    )
+    entries = ((inspected or {}).get("Config") or {}).get("Env") or ()
+    return {name: value for name, _equals, value in (entry.partition("=") for entry in entries)}
 
 
 def containerd_version(engine: Engine) -> str:
@@ -112,19 +132,12 @@ def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -
     nodes: dict[str, set[str]] = {}
     for task in tasks:
         nodes.setdefault(task["ServiceID"], set()).add(task.get("NodeID", ""))
-    # A service that was renamed keeps writing until this release has converged.
-    leaving = [
-        service
-        for service in services
-        if service not in foreign
-        and short_name(stack, service["Spec"]["Name"]) not in document.services
-    ]
     data = {
         (mount["Source"], references.image_name(container["Image"])): (
             service["Spec"]["Name"],
             frozenset(nodes.get(service["ID"], ())),
         )
-        for service in [*foreign, *leaving]
+        for service in foreign
         if (container := (service["Spec"].get("TaskTemplate") or {}).get("ContainerSpec"))
         for mount in container.get("Mounts") or ()
         if mount.get("Type") == "volume" and mount.get("Source")
@@ -143,7 +156,6 @@ def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -
         taken_on_nodes=taken["host"],
         taken_routes=routes,
         taken_data=data,
-        leaving=frozenset(service["Spec"]["Name"] for service in leaving),
         secrets=coming | {item["Spec"]["Name"] for item in engine.get("/secrets")},
         configs=coming | {item["Spec"]["Name"] for item in engine.get("/configs")},
         networks={name: {} for name in coming}
@@ -168,19 +180,18 @@ def look(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -
     )
 
 
-def release_of(
-    engine: Engine, params: Mapping[str, Any], document: compose.Compose
-) -> data.Release:
+def release_of(engine: Engine, params: Mapping[str, Any], document: compose.Compose) -> Release:
     """Combine the stack file with the running services and the nodes' volume probes."""
     stack, touched = params["stack"], params["touched"]
     mine = stack_filter(stack)
     services, tasks = engine.get("/services", filters=mine), engine.get("/tasks", filters=mine)
-    return data.Release(
+    return Release(
         stack,
         document,
         set(document.services if touched is None else touched),
         volumes.cluster_of(stack, (), services, tasks),
         {one["node"]: one for one in params["probes"]},
+        good_files(read_records(engine.get("/configs", filters=mine))),
     )
 
 
@@ -224,9 +235,12 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     if said is None:
         found, prepared = runner.lint(document, stack, swarm), data.Outcome(swarm.free)
     else:
-        found, prepared = runner.with_data(
-            release_of(engine, params, document), swarm, said, hooked
+        release = release_of(engine, params, document)
+        found, prepared = runner.with_data(release, swarm, said, hooked)
+        release = dataclasses.replace(
+            release, cluster=dataclasses.replace(release.cluster, nodes=prepared.nodes)
         )
+        found += database_versions.check(release, partial(image_environment, engine))
     pool, others = address_pool(engine), used_by_others(engine, stack)
     found += swarmkit.check(
         stack, given, swarm.free, swarm.networks, hooked, pool.size, others, pool

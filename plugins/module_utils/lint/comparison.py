@@ -49,7 +49,9 @@ from ..release.comparison import Comparison
 from ..rollout import spread, timing, verdict
 from ..stackfile import compose, dialect, loopback, mounts, relay, start_order
 from ..stackfile.schedule import is_cronjob
+from ..volumes import image_volumes
 from . import data, neighbours
+from .data_facts import Release, good_files
 from .waiting import is_old_relay
 
 Changes = dict[str, changes.ServiceChange]
@@ -79,7 +81,6 @@ class Options:
     compose_text: str | None = None
     jobs: Sequence[str] = ()
     volumes: Api | None = None
-    ignore: Sequence[str] = ()
     recreate: Sequence[str] = ()
     canary_seconds: float = 0
     serial: int = 0
@@ -90,8 +91,9 @@ class Options:
     restores: bool = False  # the text is a recorded release
     schedule: Api = field(default_factory=dict)  # as in definition.yml
     is_preview: bool = False
-    pulls: bool = False  # the manager may pull the images of a translated Compose file
+    pulls: bool = False  # the manager may pull images, to read them
     node_volumes: Sequence[str] = ()  # the names of the volumes on the nodes' disks
+    network_mounts: Api = field(default_factory=dict)  # see volumes.Cluster
 
 
 @dataclass(frozen=True)
@@ -117,6 +119,7 @@ class _StackView:
         cluster = volumes.Cluster()
         if options.volumes is not None:
             cluster = volumes.cluster_of(stack, snapshot.nodes, snapshot.services, snapshot.tasks)
+            cluster = replace(cluster, network_mounts=options.network_mounts)
         mounted = {name for service in running.values() for name in service["mounts"]}
         texts = {
             spec["Name"]: base64.b64decode(spec.get("Data", "")).decode(errors="replace")
@@ -193,6 +196,7 @@ def _recorded_release(
     kept = data_images.with_images(stack, kept, newer, view.running)
     if options.volumes is not None:
         # A release from before a pin must not take the service from its data.
+        kept = image_volumes.carried_over(stack, kept, view.running)
         kept = volumes.pinned(stack, kept, view.cluster, new=False)
     again = deployable.redeployable(kept, secret_names, replicas)
     every = {name: {"action": "changed"} for name in again["services"]}
@@ -218,10 +222,8 @@ def _recorded_release(
 
 def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = None) -> Comparison:
     stack, options = view.stack, view.options
-    text, volume_options, ignored = options.compose_text or "", options.volumes, options.ignore
-    given_sha256 = history.given_sha256(
-        text, options.jobs, volume_options, ignored, options.schedule
-    )
+    text, volume_options = options.compose_text or "", options.volumes
+    given_sha256 = history.given_sha256(text, options.jobs, volume_options, options.schedule)
     given, warnings = stack_client.parse_output(*tools.stack_config(text))
     written = given = jobs.with_conditions(given, text)
     if local := _loopback_ports(view, text):
@@ -229,9 +231,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         warnings = loopback.remaining_warnings(warnings, local)
     given = _with_schedules(view, _with_images(view, given, tools), tools)
     if volume_options is not None:
-        given = volumes.pinned(
-            stack, volumes.prepared(stack, given, volume_options, ignored), view.cluster
-        )
+        given = _with_pins(view, image_volumes.carried_over(stack, given, view.running))
     good, names = current_record(view.records), list(options.jobs)
     recorded = (good or {}).get("compose") or {}
     if options.restores:
@@ -244,6 +244,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     deferral = view.defer(isolated.document)
     given = deferral.document
     if not options.restores:
+        given = _with_image_volumes(view, given, recorded, tools)
         given = start_checks.added(view.engine, given, recorded, view.running)
         given = update_defaults.with_rollback(given, names, recorded, view.running)
     document, before = jobs.split(given, names)
@@ -254,7 +255,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     entries, found = _changes(view, document)
     steps = [] if options.restores else _steps(view, given, document, before, entries, found)
     if volume_options is not None:
-        touched, questions = _data_to_inspect(stack, given, entries, steps, view.cluster)
+        touched, questions = _data_to_inspect(view, given, entries, steps)
     else:
         touched, questions = [], []
     if good:
@@ -279,6 +280,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         plan_lines=[
             *comparison.plan_lines,
             *dialect.plan_lines(given, {name: entry["action"] for name, entry in entries.items()}),
+            *image_volumes.plan_lines(deferral.document, given),
             *pause_notice.lines(stack, document, entries, recorded, len(view.snapshot.nodes)),
             *isolated.lines,
             *deferral.lines(stack),
@@ -305,6 +307,27 @@ def _with_images(view: _StackView, given: Api, tools: Tools) -> Api:
     of_jobs = image_configs.read(view.engine, tools, renewed.of_jobs(given), {}, view.options.pulls)
     given = renewed.with_data_kept(view.stack, given, images | of_jobs, _volumes(view))
     return dialect_images.completed(given, images)
+
+
+def _with_pins(view: _StackView, given: Api) -> dict[str, Any]:
+    prepared = volumes.prepared(view.stack, given, view.options.volumes or {}, view.cluster)
+    return volumes.pinned(view.stack, prepared, view.cluster)
+
+
+def _with_image_volumes(
+    view: _StackView, given: dict[str, Any], recorded: Api, tools: Tools
+) -> dict[str, Any]:
+    """Name the VOLUMEs of a plain stack file's services that get new tasks."""
+
+    def declared(service: compose.Service) -> Sequence[str] | None:
+        if start_checks.keeps_its_tasks(service.name, given, recorded, view.running):
+            return ()
+        return image_volumes.declared_by(view.engine, tools, service.image, view.options.pulls)
+
+    if view.options.volumes is None:
+        return given
+    completed = image_volumes.added(given, view.options.jobs, declared)
+    return given if completed == given else _with_pins(view, completed)
 
 
 def _volumes(view: _StackView) -> set[str]:
@@ -484,19 +507,16 @@ def _waiting(view: _StackView, entries: Changes) -> list[str]:
 
 
 def _data_to_inspect(
-    stack: str,
-    given: dict[str, Any],
-    entries: Changes,
-    steps: list[dict[str, Any]],
-    cluster: volumes.Cluster,
+    view: _StackView, given: Api, entries: Changes, steps: list[dict[str, Any]]
 ) -> tuple[list[str], list[dict[str, Any]]]:
     """Return `touched` and `data_questions`, and mark services with a lost pin as changed."""
-    for name in volumes.unplaced(given, cluster):
+    for name in volumes.unplaced(given, view.cluster):
         if entries.get(name, {}).get("action") == "unchanged":
             entries[name] |= {"action": "changed", "reasons": ["config"], "changes": ["pin"]}
     touched = {name for name, entry in entries.items() if entry["action"] in ("new", "changed")}
     touched.update(name for step in steps for name in step["services"])
-    release = data.Release(stack, compose.parse(given), touched, cluster)
+    earlier = good_files(view.records)
+    release = Release(view.stack, compose.parse(given), touched, view.cluster, {}, earlier)
     return sorted(touched), data.questions(release)
 
 

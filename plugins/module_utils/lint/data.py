@@ -8,25 +8,25 @@ The functions are pure: `questions` lists what to probe on nodes, and `check` re
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..model.findings import Finding
 from ..model.nodes import GIVEN_UP
 from ..model.placement import Node, fit
-from ..release.volumes import Cluster
-from ..stackfile import compose_mounts, mounts
-from ..stackfile.compose import Compose, Service
+from ..release.volumes import pin_name
+from ..stackfile import mounts
+from ..stackfile.compose import Service
+from ..stackfile.database_folders import is_database_folder
 from ..stackfile.mounts import Mount
+from . import abandoned_data, database_versions
 from .capacity import demands
+from .data_facts import Release, bare, consent, names
 from .facts import service_finding
 
-# The results of volume_probe, by the nodes' host names.
-Seen = Mapping[str, Mapping[str, Any]]
-
 ALWAYS_THERE = re.compile(r"/|/(?:dev|proc|run|sys|tmp|etc|var/run)|(?:/var)?/run/docker\.sock")
-MEANT = "To go on anyway, add -e force=true: the old data stays where it is."
+MEANT = consent("data-left-behind")
 
 
 @dataclass
@@ -41,87 +41,9 @@ class Outcome:
     lines: list[str] = field(default_factory=list)
 
 
-@dataclass(frozen=True)
-class Release:
-    """A stack file, the names of its services that this release changes, and the cluster."""
-
-    stack: str
-    compose: Compose
-    touched: Collection[str]
-    cluster: Cluster
-    seen: Seen = field(default_factory=dict)
-
-    @property
-    def services(self) -> list[Service]:
-        return [one for name, one in self.compose.services.items() if name in self.touched]
-
-    def mounts_of(self, service: Service) -> list[Mount]:
-        return compose_mounts.of_service(self.stack, self.compose, service)
-
-    def is_reshaped(self, service: Service) -> bool:
-        """Return whether a service's mounts or its eligible nodes change."""
-        before = self.cluster.running.get(service.name)
-        return (
-            before is None
-            or sorted(map(repr, map(_bare, self.mounts_of(service))))
-            != sorted(map(repr, map(_bare, before.mounts)))
-            or set(service.constraints) != set(before.constraints)
-            or self.grows(service)
-            or not self.cluster.places(before.constraints)
-        )
-
-    def grows(self, service: Service) -> bool:
-        before = self.cluster.running.get(service.name)
-        return before is not None and service.replicas > max(before.replicas or 1, 1)
-
-    def is_mounted(self, mount: Mount) -> bool:
-        """Whether a running service has this data."""
-        running = self.cluster.running.values()
-        return any(old.place == mount.place for one in running for old in one.mounts)
-
-    def entry(self, node: Node, mount: Mount) -> Mapping[str, Any] | None:
-        """Return a node's probe result for a mount: empty if absent, None if unknown."""
-        section, key = ("paths", mount.path) if mount.path else ("volumes", mount.name)
-        found: Mapping[str, Any] | None = self.seen.get(node.name, {}).get(section, {}).get(key)
-        return found
-
-    def holds(self, node: Node, mount: Mount) -> bool | None:
-        """Whether a node's own disk has data of a mount; None where that is not known."""
-        entry = self.entry(node, mount)
-        if entry is None:
-            return None
-        there = replace(mount, driver=entry.get("driver", "local"))
-        there = replace(there, options=entry.get("options") or {})
-        remote = entry.get("remote") or (not mount.path and there.is_remote)
-        return bool(entry) and not entry["empty"] and not remote
-
-    def homes(self, mount: Mount, service: Service) -> list[Node]:
-        """Return the nodes that have the data that a service expects in a mount."""
-        running = self.cluster.running
-        own = [running[service.name]] if service.name in running else []
-        for users in (own, running.values()):
-            found = [
-                node
-                for user in users
-                if mount.place in (old.place for old in user.mounts)
-                for node in self.cluster.homes(user)
-            ]
-            if found:
-                return list({node.node_id: node for node in found}.values())
-        if mount.path:
-            return []
-        pinned = self.cluster.holders(mounts.PIN + mount.name)
-        pinned = [node for node in pinned if self.holds(node, mount) is not False]
-        return pinned or [node for node in self.cluster.nodes if self.holds(node, mount)]
-
-
-def _bare(mount: Mount) -> Mount:
-    return replace(mount, external=False, options=dict(sorted(mount.options.items())))
-
-
 def questions(release: Release) -> list[dict[str, Any]]:
     """Return volume_probe's inputs, [{node, volumes, paths, writes}], for affected mounts."""
-    looked: list[Mount] = []
+    looked = abandoned_data.to_inspect(release) + database_versions.to_inspect(release)
     writes: dict[str, list[dict[str, Any]]] = {}
     for service in release.services:
         own, before = release.mounts_of(service), release.cluster.running.get(service.name)
@@ -170,25 +92,24 @@ def check(release: Release, hooked: bool = False) -> Outcome:
         places = after.places(service.constraints)
         usable = [node for node in places if node.available]
         outcome.findings += _check_replaced(release, service)
+        outcome.findings += abandoned_data.check_renamed(release, service)
         for mount in release.mounts_of(service):
             if _is_new_folder(release, mount):
                 outcome.folders += [mount.path] if mount.path not in outcome.folders else []
             elif not hooked:
                 outcome.findings += _check_missing(release, service, mount, usable)
             outcome.findings += _check_left_behind(release, service, mount, places)
+            outcome.findings += abandoned_data.check_parts(release, service, mount, places)
             outcome.findings += _other_options(release, service, mount, places)
             outcome.findings += _used_by_compose(release, service, mount, places)
             outcome.findings += _unwritable(release, service, mount, usable)
+    outcome.lines += abandoned_data.unused_lines(release)
     return outcome
 
 
 def _is_new_folder(release: Release, mount: Mount) -> bool:
     """Return whether a shared folder is new. Recreating one in use would leave it empty."""
     return mount.kind == "volume" and mount.is_shared and not release.is_mounted(mount)
-
-
-def _names(nodes: Iterable[Node]) -> str:
-    return ", ".join(sorted(node.name for node in nodes))
 
 
 # Pins
@@ -213,23 +134,25 @@ def _place(release: Release, volumes: set[str], services: list[Service], outcome
         one
         for one in release.compose.services.values()
         if one not in services and one.mode == "replicated" and cluster.is_tied(one.constraints)
-        if volumes & {mount.name for mount in release.mounts_of(one)}
+        if volumes & {pin_name(release.stack, mount) for mount in release.mounts_of(one)}
     ]
     rules = [text for one in services for text in one.constraints if not mounts.pinned_volume(text)]
     allowed = cluster.places(rules)
     ids = [node.node_id for node in allowed]
     preferred: list[Node] = []
+    pinned: dict[str, Mount] = {}
     for volume in sorted(volumes):
         service, mount = next(
             (member, mount)
             for member in services
             for mount in release.mounts_of(member)
-            if mount.name == volume
+            if pin_name(release.stack, mount) == volume
         )
+        pinned[volume] = mount
         homes = [node for node in release.homes(mount, service) if node.node_id in ids]
         outcome.findings += _check_lost_pin(release, service, mount, homes)
         preferred += homes
-    preferred.sort(key=lambda node: not _has_any(release, node, volumes))
+    preferred.sort(key=lambda node: not _has_any(release, node, pinned.values()))
     preferred += [node for one in tied for node in cluster.places(one.constraints)]
     running = [cluster.running[one.name] for one in services if one.name in cluster.running]
     preferred += [node for one in running for node in cluster.homes(one) if node.available]
@@ -240,11 +163,12 @@ def _place(release: Release, volumes: set[str], services: list[Service], outcome
         if chosen and [node.node_id for node in cluster.holders(label)] != [chosen.node_id]:
             outcome.labels[label] = chosen.node_id
             outcome.nodes = [_labelled(node, label, chosen) for node in outcome.nodes]
-            outcome.lines.append(f"volume {volume}: pinned to {chosen.name}, with its services")
+            what = f"folder {pinned[volume].path}" if pinned[volume].path else f"volume {volume}"
+            outcome.lines.append(f"{what}: pinned to {chosen.name}, with its services")
 
 
-def _has_any(release: Release, node: Node, volumes: Iterable[str]) -> bool:
-    return any(release.holds(node, Mount("volume", one, "")) is not False for one in volumes)
+def _has_any(release: Release, node: Node, pinned: Iterable[Mount]) -> bool:
+    return any(release.holds(node, mount) is not False for mount in pinned)
 
 
 def _labelled(node: Node, label: str, holder: Node) -> Node:
@@ -280,8 +204,10 @@ def _check_lost_pin(
     release: Release, service: Service, mount: Mount, homes: Sequence[Node]
 ) -> Iterator[Finding]:
     """Report a pin that no node has, if it is unclear which copy of the data is current."""
-    label, cluster = mounts.PIN + mount.name, release.cluster
-    users = [one for one in cluster.running.values() if mount.name in (m.name for m in one.mounts)]
+    pin, cluster = pin_name(release.stack, mount), release.cluster
+    label = mounts.PIN + pin
+    what = f"folder {mount.path}" if mount.path else f"volume {mount.name}"
+    users = [running for running in cluster.running.values() if running.has(mount)]
     known = cluster.holders(label) or any(cluster.homes(one) for one in users)
     if known or cluster.holders(GIVEN_UP + label):
         return
@@ -289,30 +215,22 @@ def _check_lost_pin(
         "Label the node that has the right data. On a manager: docker node update --label-add "
         f"{label}=true NODE"
     )
-    if len(homes) > 1:
-        text = f"{_names(homes)} each have data in its volume {mount.name}"
+    # A folder with files on several nodes is usually one that was copied to them.
+    if len(homes) > 1 and (not mount.path or is_database_folder(service, mount.target)):
+        text = f"{names(homes)} each have data in its {what}"
         yield service_finding("data-left-behind", service, text, remedy)
-    elif any(mounts.pin_constraint(mount.name) in one.constraints for one in users):
-        text = f"no node has the pin of its volume {mount.name} any more"
+    elif any(mounts.pin_constraint(pin) in one.constraints for one in users):
+        text = f"no node has the pin of its {what} any more"
         yield service_finding("data-left-behind", service, text, remedy)
 
 
 # Mounts
 
 
-def _key(release: Release, mount: Mount) -> str:
-    """Return a volume's name in the stack file, or an empty text."""
-    named = {
-        mounts.volume_name(release.stack, key, body).removesuffix(mounts.SHARED): key
-        for key, body in release.compose.volumes.items()
-    }
-    return named.get(mount.name.removesuffix(mounts.SHARED), "") if mount.kind == "volume" else ""
-
-
 def _move(release: Release, mount: Mount, to: str) -> str:
     return (
         f"Move the data first: ansible-playbook playbooks/volume_move.yml -e stack={release.stack} "
-        f"-e volume={_key(release, mount)} -e to={to}."
+        f"-e volume={release.key_of(mount)} -e to={to}."
     )
 
 
@@ -326,17 +244,14 @@ def _check_replaced(release: Release, service: Service) -> Iterator[Finding]:
     for old in before.mounts:
         new = next((mount for mount in wanted if mount.target == old.target), None)
         kept = new.place == old.place if new else old.place in (one.place for one in wanted)
-        if kept or not old.is_data or old.read_only or old.name in free:
+        is_cache = old.kind == "volume" and old.name in free
+        if kept or not old.is_data or old.read_only or is_cache:
             continue
         homes = release.cluster.homes(before) or release.cluster.nodes
-        entries = [release.entry(node, old) for node in homes]
-        if (
-            not old.is_remote
-            and (old.path or old.is_plain)
-            and all(one == {} or (one or {}).get("empty") for one in entries)
-        ):
+        if abandoned_data.is_empty(release, old, homes):
+            yield from abandoned_data.check_last_writes(release, service, old, new)
             continue
-        where = "" if old.is_remote else f" on {_names(homes)}"
+        where = "" if old.is_remote else f" on {names(homes)}"
         text = f"has its data at {old.target} in {old.place}{where}, and would get "
         text += f"{new.place} there" if new else "no mount there"
         remedy = f"Keep the mount as it was. {MEANT}"
@@ -344,6 +259,8 @@ def _check_replaced(release: Release, service: Service) -> Iterator[Finding]:
             remedy = _move(release, new, "shared")
         elif new and old.name == new.name + mounts.SHARED:
             remedy = f"Keep `shared: true`, or: {_move(release, new, 'NODE')}"
+        elif new and new.is_plain and old.is_plain:
+            remedy = f"{abandoned_data.keeping(release, old, new)} {MEANT}"
         yield service_finding("data-left-behind", service, text, remedy)
 
 
@@ -367,8 +284,8 @@ def _check_left_behind(
     ids = {node.node_id for node in homes}
     others = [node for node in places if node.node_id not in ids]
     if len(others) == len(places) or (others := _new_nodes(release, service, mount, others)):
-        text = f"its data is in {mount.place} on {_names(homes)}, and it could run on "
-        text += f"{_names(others)} without that data"
+        text = f"its data is in {mount.place} on {names(homes)}, and it could run on "
+        text += f"{names(others)} without that data"
         remedy = f"Constrain it to {homes[0].name}."
         if mount.is_plain and len(others) == len(places) and release.is_mounted(mount):
             remedy = f"{_move(release, mount, others[0].name)} Or keep it on {homes[0].name}."
@@ -395,12 +312,12 @@ def _check_missing(
 ) -> Iterator[Finding]:
     lacking = [node for node in usable if mount.path and release.entry(node, mount) == {}]
     before = release.cluster.running.get(service.name)
-    if before and _bare(mount) in map(_bare, before.mounts) and len(lacking) < len(usable):
+    if before and bare(mount) in map(bare, before.mounts) and len(lacking) < len(usable):
         # Swarm has found a node for this mount so far, so only newly eligible nodes count.
         known = {node.node_id for node in release.cluster.places(before.constraints)}
         lacking = [node for node in lacking if node.node_id not in known]
     if lacking:
-        text = f"mounts {mount.path}, which does not exist on {_names(lacking)}"
+        text = f"mounts {mount.path}, which does not exist on {names(lacking)}"
         remedy = "Create it there, or constrain the service to the nodes that have it."
         if mount.is_shared and release.is_mounted(mount):
             remedy = f"Check what these nodes have mounted at {mounts.SHARED_ROOT}."
@@ -422,7 +339,7 @@ def _other_options(
             differing.setdefault(_options(entry["options"]), []).append(node)
     for old, nodes in differing.items():
         text = (
-            f"its volume {mount.name} exists on {_names(nodes)} with {old}, and Docker would "
+            f"its volume {mount.name} exists on {names(nodes)} with {old}, and Docker would "
             f"ignore the file's ({_options(wanted)})"
         )
         remedy = "Give the volume a new `name` in the stack file. The old one stays as it is."
@@ -455,7 +372,7 @@ def _unwritable(
         if why := release.seen.get(node.name, {}).get("writes", {}).get(mount.place):
             failing.setdefault(why, []).append(node)
     for why, nodes in failing.items():
-        text = f"{_names(nodes)} cannot use {mount.place}: {why}"
+        text = f"{names(nodes)} cannot use {mount.place}: {why}"
         remedy = "Check the server, its exports and the firewall."
         if mount.is_shared:
             remedy = "Set shared_storage_type and run site.yml, or check the storage's servers."

@@ -14,9 +14,9 @@ from ..model.findings import Finding
 from ..model.references import image_name, parse_reference
 from ..records.history import short_image
 from ..stackfile.compose import Compose, Service
+from ..stackfile.database_folders import holds_database
 from ..stackfile.mounts import normal
 from .facts import Image, Swarm, service_finding
-from .volumes import holds_database
 
 # Servers whose data belongs to one version, beside those that holds_database knows.
 SERVERS = re.compile(
@@ -50,7 +50,7 @@ def check_versions(document: Compose, upstream: Mapping[str, str]) -> Iterator[F
 
 
 def check_updates(document: Compose, running: Mapping[str, Api]) -> Iterator[Finding]:
-    """Warn before a tag brings another image to data. `running` is history.running_state."""
+    """Say when a pull brings another image to data. `running` is history.running_state."""
     for name, service in document.services.items():
         live = running.get(name, {})
         if live.get("has_data") and has_moved(live["image"], service.image):
@@ -58,10 +58,7 @@ def check_updates(document: Compose, running: Mapping[str, Api]) -> Iterator[Fin
                 f"has data, and changes from {short_image(live['image'])} to "
                 f"{short_image(service.image)}; a rollback will not undo that"
             )
-            remedy = (
-                "Back up before such a release. A stack without `auto_pull` in definition.yml "
-                "follows a tag only with -e pull=true."
-            )
+            remedy = "Back up before such a release."
             yield service_finding("data-image-update", service, text, remedy)
 
 

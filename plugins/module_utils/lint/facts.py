@@ -36,8 +36,8 @@ class Swarm:
     `taken_routes` for the results of routes.claims. `taken_data` maps (volume, image name) to a
     service and the ids of its nodes.
 
-    `leaving` names the services that are removed after this release, and `updating` the running
-    services that it changes. `images` maps each inspected reference to image_info's `error` or
+    `updating` names the running services that this release changes.
+    `images` maps each inspected reference to image_info's `error` or
     None, and `facts` to its other facts. `networks` has the engine's networks by name, `containerd`
     the manager's version, and `said` the warnings of Docker's client. `caches` names the volumes
     that definition.yml marks as caches, `stacks` the present and planned stacks, and `middlewares`
@@ -50,7 +50,6 @@ class Swarm:
     taken_on_nodes: Mapping[tuple[int, str], str] = field(default_factory=dict)
     taken_routes: Mapping[str, str] = field(default_factory=dict)
     taken_data: Mapping[tuple[str, str], tuple[str, frozenset[str]]] = field(default_factory=dict)
-    leaving: frozenset[str] = frozenset()
     secrets: frozenset[str] | None = None
     configs: frozenset[str] | None = None
     networks: Mapping[str, Mapping[str, Any]] | None = None

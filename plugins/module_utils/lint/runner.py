@@ -22,13 +22,16 @@ from ..model.text import did_you_mean
 from ..release import volumes
 from ..stackfile import loopback
 from ..stackfile.compose import Compose, parse
-from . import data
+from ..stackfile.database_folders import holds_database
+from ..volumes import image_volumes
+from . import data, new_risks
 from .capacity import check_room, inventory_nodes
+from .data_facts import Release
 from .database_images import check_postgres_mount
 from .dialect import check_own_names, check_own_proxy, relevant
 from .dropped import check_mesh
 from .facts import Swarm, eligible_nodes
-from .image_volumes import check_image_volumes
+from .image_volumes import check_database_volume, check_image_volumes
 from .inventory import check_ports
 from .labels import check_labels
 from .objects import check_networks, check_objects
@@ -51,7 +54,7 @@ from .tasks import (
     check_stop,
     check_update,
 )
-from .volumes import check_binds, check_databases, check_shared_data, check_volumes, holds_database
+from .volumes import check_binds, check_databases, check_shared_data, check_volumes
 from .writers import check_writers
 
 # The keys of `lint` in definition.yml, which are options of the module too.
@@ -102,7 +105,7 @@ def of_inventory(variables: Mapping[str, Any], pins: Mapping[str, Sequence[str]]
 
 
 def with_data(
-    release: data.Release, swarm: Swarm, wishes: Mapping[str, Any], hooked: bool = False
+    release: Release, swarm: Swarm, wishes: Mapping[str, Any], hooked: bool = False
 ) -> tuple[list[Finding], data.Outcome]:
     """Return a release's findings and the data to prepare, with its pins applied to the nodes.
 
@@ -113,14 +116,8 @@ def with_data(
     caches = frozenset(key for key, setting in wishes.items() if (setting or {}).get("cache"))
     found = lint(release.compose, release.stack, replace(swarm, free=outcome.nodes, caches=caches))
     found += check_own_names(release.compose, release.cluster.running)
-    known = ", ".join(sorted(release.compose.volumes)) or "none"
-    text = f"the stack file has no such volume; it has {known}"
-    found += [
-        Finding(Level.WARNING, f"volumes.{key}", text, "Correct definition.yml.", "volume-unknown")
-        for key in wishes
-        if key not in release.compose.volumes
-    ]
-    return _sorted([*outcome.findings, *found]), outcome
+    found += new_risks.check_wishes(release, wishes)
+    return _sorted(new_risks.lowered([*outcome.findings, *found], release)), outcome
 
 
 def planned_findings(
@@ -128,14 +125,14 @@ def planned_findings(
     document: Mapping[str, Any],
     swarm: Swarm,
     wishes: Mapping[str, Any],
-    ignored: Iterable[str],
+    jobs: Collection[str],
 ) -> list[Finding]:
     """Return the findings of a first release on a planned swarm. Raises ComposeError."""
     cluster = _planned_cluster(swarm)
     parsed = _without_unknown_constraints(
-        parse(planned_document(stack, document, swarm, wishes, ignored)), swarm
+        parse(planned_document(stack, document, swarm, wishes, jobs)), swarm
     )
-    release = data.Release(stack, parsed, set(parsed.services), cluster)
+    release = Release(stack, parsed, set(parsed.services), cluster)
     return with_data(release, replace(swarm, free=cluster.nodes), wishes)[0]
 
 
@@ -144,7 +141,7 @@ def planned_document(
     document: Mapping[str, Any],
     swarm: Swarm,
     wishes: Mapping[str, Any],
-    ignored: Iterable[str],
+    jobs: Collection[str],
 ) -> dict[str, Any]:
     """Return a stack file with the ports, volumes and pins of a first release.
 
@@ -152,7 +149,7 @@ def planned_document(
     """
     parse(document)  # first: it names a file that has no services
     document = loopback.applied(document, loopback.find(document, {}))
-    prepared = volumes.prepared(stack, document, wishes, set(ignored))
+    prepared = volumes.prepared(stack, image_volumes.added(document, jobs), wishes)
     return volumes.pinned(stack, prepared, _planned_cluster(swarm))
 
 
@@ -182,6 +179,7 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
             findings += check_stop(service, swarm)
             findings += check_databases(service, compose, swarm)
             findings += check_image_volumes(service, swarm)
+            findings += check_database_volume(service, swarm)
             findings += check_postgres_mount(service, swarm)
         databases = [volume for volume in service.volumes if holds_database(service, volume)]
         findings += check_writers(service, compose, len(eligible_nodes(service, swarm)), databases)

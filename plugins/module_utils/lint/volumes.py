@@ -11,25 +11,10 @@ from ..model.findings import Finding
 from ..model.references import image_name
 from ..stackfile import compose_mounts, mounts
 from ..stackfile.compose import Compose, Service, Volume
+from ..stackfile.database_folders import holds_database
 from ..stackfile.dialect import ADVICE
 from .facts import Swarm, eligible_nodes, service_finding
 
-# Folders to which a database server needs exclusive access. The images in USES_DATA use /data.
-DATABASE_FOLDERS = (
-    "/bitnami/mariadb",
-    "/bitnami/mongodb",
-    "/bitnami/mysql",
-    "/bitnami/postgresql",
-    "/bitnami/redis",
-    "/data/db",
-    "/opt/couchdb/data",
-    "/var/lib/influxdb",
-    "/var/lib/mongodb",
-    "/var/lib/mysql",
-    "/var/lib/postgresql",
-    "/var/opt/mssql",
-)
-USES_DATA = ("keydb", "redis", "redis-stack-server", "valkey")
 SOCKET = re.compile(r"(?:/var)?/run/docker\.sock")
 
 
@@ -42,15 +27,6 @@ def _can_move(service: Service, swarm: Swarm) -> bool:
 
 def _is_remote(volume: Volume, compose: Compose) -> bool:
     return compose_mounts.of_volume("", compose, volume).is_remote
-
-
-def holds_database(service: Service, volume: Volume) -> bool:
-    # With a template each task may have a volume of its own.
-    if volume.read_only or volume.kind not in ("bind", "volume") or "{{" in volume.source:
-        return False
-    name = image_name(service.image)
-    folders = (*DATABASE_FOLDERS, "/data") if name in USES_DATA else DATABASE_FOLDERS
-    return bool(volume.source) and f"{volume.target}/".startswith(tuple(f"{f}/" for f in folders))
 
 
 def check_databases(service: Service, compose: Compose, swarm: Swarm) -> Iterator[Finding]:
@@ -78,7 +54,7 @@ def check_databases(service: Service, compose: Compose, swarm: Swarm) -> Iterato
         text = f"{service.replicas} servers write to one volume, {volume.source}"
         remedy = "Use replicas: 1, and the database's own replication for more."
         yield service_finding("database-shared", service, text, remedy, volume.source)
-    else:
+    elif volume.source not in swarm.caches:
         text = f"each of its {service.replicas} tasks has data of its own in {volume.source}"
         remedy = "Use replicas: 1, or deploy.placement.max_replicas_per_node: 1 if they replicate."
         yield service_finding("database-replicas", service, text, remedy, volume.source)
@@ -104,14 +80,6 @@ def check_shared_data(compose: Compose, stack: str, swarm: Swarm) -> Iterator[Fi
             if owner := next((name for name, used in others if used & nodes), None):
                 text = f"writes to the volume {key[0]}, as does the service {owner}"
                 remedy = "Give each a volume of its own: two servers destroy each other's data."
-                # A renamed service still has its data in this volume.
-                if owner in swarm.leaving:
-                    text += ", which goes only after this release"
-                    remedy = (
-                        "Keep the volume, and stop the old service first: 'docker service scale "
-                        f"{owner}=0' on a manager. Then run this again. The data is unavailable "
-                        "until the release is done."
-                    )
                 yield service_finding("database-shared", service, text, remedy, key[0])
             others.append((service.name, nodes))
 
@@ -152,15 +120,17 @@ def check_binds(service: Service, swarm: Swarm) -> Iterator[Finding]:
         yield service_finding("bind-relative", service, text, remedy, relative[0])
     if not _can_move(service, swarm):
         return
-    local = [path for path in paths if not mounts.Mount("bind", path, "").is_shared]
-    if own := [path for path in local if path[:1] == "/" and not mounts.COMMON.fullmatch(path)]:
-        text = f"needs {own[0]} on every node that may run it"
-        text += "" if binds[own[0]] else ", and what it writes stays on one"
-        remedy = (
-            "Pin it to one node, write files as configs, or use a volume that all nodes reach. "
-            "Where the nodes share that folder, ignore this rule."
-        )
-        yield service_finding("bind-moves", service, text, remedy, own[0])
+    written = [
+        mount.name
+        for path, read_only in binds.items()
+        for mount in [mounts.Mount("bind", path, "", read_only)]
+        if path.startswith("/") and mount.is_data and not mount.is_remote
+        if path not in mounts.movable(service.labels)
+    ]
+    if written and not service.mode.startswith("global"):
+        text = f"can run on several nodes, and what it writes to {written[0]} stays on one"
+        remedy = "Constrain it to one node, or use a volume that all nodes reach."
+        yield service_finding("bind-moves", service, text, remedy, written[0])
     on_workers = not swarm.free and not any("node.role" in text for text in service.constraints)
     on_workers |= any(node.role == "worker" for node in eligible_nodes(service, swarm))
     if service.mode == "replicated" and on_workers and any(map(SOCKET.fullmatch, paths)):

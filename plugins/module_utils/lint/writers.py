@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator
 from ..model.findings import Finding, warning
 from ..stackfile import compose_mounts, pauses
 from ..stackfile.compose import Compose, Service, Volume
+from .facts import service_finding
 
 RULE = "volume-writers"
 LABEL = pauses.CONCURRENT
@@ -29,7 +30,9 @@ def check_writers(
     written = [one for one in service.volumes if _is_exclusive(service, compose, one)]
     others = [one for one in written if one not in databases]
     where = f"service {service.name}"
-    if not service.mode.endswith("-job"):
+    has_replicas = service.mode.startswith("replicated") and service.replicas > 1
+    # Replicas write side by side anyway, so an overlap adds nothing to their finding.
+    if not (service.mode.endswith("-job") or has_replicas):
         for step, rollout, volumes in (
             ("update", service.update, others),
             ("rollback", service.rollback, written),
@@ -37,12 +40,11 @@ def check_writers(
             if volumes and rollout.order == "start-first":
                 text = f"its {step} starts a second task that writes to {_names(volumes)}"
                 remedy = f"Set deploy.{step}_config.order to stop-first. {ALLOW}"
-                yield warning(where, f"{text} before the first has stopped", remedy, RULE)
-    if others and service.mode.startswith("replicated") and service.replicas > 1:
+                yield service_finding(RULE, service, f"{text} before the first has stopped", remedy)
+    if others and has_replicas:
         run = "run" if 0 < nodes < service.replicas else "can run"
         text = f"several of its {service.replicas} tasks {run} on one node and write to "
-        remedy = "Use replicas: 1, or deploy.placement.max_replicas_per_node: 1 for separate data."
-        yield warning(where, text + _names(others), f"{remedy} {ALLOW}", RULE)
+        yield warning(where, text + _names(others), f"Use replicas: 1. {ALLOW}", RULE)
 
 
 def _is_exclusive(service: Service, compose: Compose, volume: Volume) -> bool:

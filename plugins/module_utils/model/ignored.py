@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lists the Compose options that Swarm drops, and the lint rules that tie a service to its data."""
+"""Lists the Compose options that Swarm drops."""
 
 from __future__ import annotations
 
@@ -14,8 +14,6 @@ MISSED = ("ipc", "userns_mode")
 HARMLESS = ("cgroup_parent", "mac_address")
 REPLACED = ("restart", "links", "external_links", "depends_on", "container_name", "domainname")
 IGNORED = (*NEEDED, *MISSED, *HARMLESS, *REPLACED)
-# Ignoring one of these lint rules allows a service to leave that kind of mount behind.
-MOVES = {"volume-moves": "volume", "bind-moves": "bind"}
 # These entries of `security_opt` lift a restriction, or ask for one that our engines apply anyway.
 _NOT_MISSED = re.compile(r".*[:=](?:unconfined|disable|spc_t)|no-new-privileges.*")
 

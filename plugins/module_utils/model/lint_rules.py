@@ -167,13 +167,14 @@ RULES: dict[str, Rule] = {
     # Data
     "database-start-first": _barrier("`start-first` for a database: two servers on one volume"),
     "database-shared": _barrier("several tasks of a database that write to one volume"),
-    "database-replicas": _warning("several tasks of a database, each with data of its own"),
+    "database-replicas": _guard("several tasks of a database, each with data of its own"),
     "database-remote": _warning("a database on shared storage, NFS or another network file system"),
     "database-unpinned": _guess("a database's tag without a version"),
-    "database-volume": _guess("with `dialect: compose`, a database without a volume"),
+    "database-volume": _guard("a database without a volume, whose image declares none"),
+    "database-version": _guard("a database server on the data of another major version"),
     "database-tables": _guess("a Django project that no command migrates"),
     "database-mount": _barrier("PostgreSQL 18 or later with a mount at `/var/lib/postgresql/data`"),
-    "data-image-update": _guess("a service with data whose tag has moved to another image"),
+    "data-image-update": _notice("a pull that gives a service with data a newer image"),
     "database-wipe": replace(
         _guard("a command that empties a database at each start; a warning if it has a condition"),
         guesses=True,
@@ -182,8 +183,12 @@ RULES: dict[str, Rule] = {
         _guard("a volume that hides a build's new files; a warning if they may be data"),
         guesses=True,
     ),
-    "volume-writers": _guess(
-        "an update, a rollback or replicas with two tasks on one writable local volume or folder"
+    "volume-writers": replace(
+        _guard("`start-first` on a writable local volume or folder; a warning for replicas"),
+        guesses=True,
+    ),
+    "data-abandoned": _guard(
+        "a renamed service or volume without its data, or replicas that leave a part of theirs"
     ),
     "data-left-behind": _barrier(
         "a change after which a service would find other data than before"
@@ -192,9 +197,9 @@ RULES: dict[str, Rule] = {
     "volume-in-use": _barrier(
         "a volume that is new to the stack, and that Compose still writes to"
     ),
-    "volume-external": _warning("an external volume that no node has"),
+    "volume-external": _guard("an external volume that no node has"),
     "volume-unwritable": _error("shared storage or NFS that an eligible node cannot write to"),
-    "volume-unknown": _warning("a volume in definition.yml that the stack file does not have"),
+    "volume-unknown": _guard("a volume in definition.yml that the stack file does not have"),
     "volume-overridden": _guard(
         "a mount that a list in `compose.server.yml` lacks, perhaps on purpose"
     ),
@@ -205,9 +210,9 @@ RULES: dict[str, Rule] = {
         "a file that a service stored, read or shared through a mount that a server lacks"
     ),
     "mount-dropped": _guess("the same, if its use is uncertain"),
-    "volume-moves": _warning("a local volume of a service that can move to another node"),
+    "volume-moves": _notice("a local volume that a release cannot pin, such as an external one"),
     "volume-unnamed": _notice("an anonymous volume, which is new in every task"),
-    "image-volume": _guess("an image's `VOLUME` without a mount, which is empty in every new task"),
+    "image-volume": _guess("an image's `VOLUME` without a mount, in a service with several tasks"),
     "bind-relative": _error("a relative path of a folder: on a node there is no such folder"),
     "bind-carried": _notice(
         "a file or folder beside the stack file, which the nodes get as read-only configs"
@@ -219,7 +224,7 @@ RULES: dict[str, Rule] = {
         "a database outside the volumes of a task that the command would replace"
     ),
     "container-data": _guard("other data outside the volumes of such a task, or a failed scan"),
-    "bind-moves": _warning("a folder of the host, for a service that can run on several nodes"),
+    "bind-moves": _notice("a writable folder of the host that a release cannot pin"),
     "socket-worker": _warning("the engine's socket in a task that may run on a worker"),
     # Placement
     "place-constraint": _error("a constraint that Swarm does not understand"),

@@ -114,6 +114,8 @@ def read_engine(module: AnsibleModule) -> dict[str, Any]:
     result["unmounted"] = host_parsers.missing_mounts(
         read("/etc/fstab") or "", read("/proc/self/mounts") or "", root
     )
+    if points := host_parsers.network_mounts(read("/proc/self/mounts") or ""):
+        result["network_mounts"] = points
     certificate = node_certificate.parse_certificate(
         read(f"{root}/swarm/certificates/swarm-node.crt") or ""
     )

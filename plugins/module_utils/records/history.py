@@ -14,7 +14,7 @@ from ..engine.client import short_name
 from ..model import replaced, stopped
 from ..model.api import Api
 from ..model.held import resumed
-from ..model.ignored import IGNORED, MOVES
+from ..model.ignored import IGNORED
 from ..model.modes import mode_name
 from ..model.references import familiar, parse_reference
 from ..stackfile import compose, mounts
@@ -41,13 +41,12 @@ def given_sha256(
     text: str,
     jobs: Iterable[str] = (),
     volumes: Api | None = None,
-    ignored: Iterable[str] = (),
     schedule: Api | None = None,
 ) -> str:
     """Hash a compose file's text, jobs, volume settings and schedule, to detect changes without
-    Docker's client. `ignored` are lint rules."""
-    moving = sorted(rule for rule in ignored if rule in MOVES)
-    parts = [text, sorted(jobs), *([volumes or {}, moving] if volumes or moving else [])]
+    Docker's client."""
+    # Recorded hashes have the empty list.
+    parts = [text, sorted(jobs), *([volumes, []] if volumes else [])]
     return sha256([*parts, schedule] if schedule else parts)
 
 

@@ -86,10 +86,6 @@ class StackConfig:
         return bool(self.recorded or self.values_only)
 
     @property
-    def ignored_rules(self) -> list[str]:
-        return list(self.lint_rules.get("ignore") or ())
-
-    @property
     def error_rules(self) -> list[str]:
         """The rules whose warnings reject a release."""
         return list(self.lint_rules.get("errors") or ())

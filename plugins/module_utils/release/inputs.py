@@ -158,8 +158,9 @@ def stack_inputs(
             f"/{build[key]['repository']}"
         ):
             released.setdefault(key, image)
+    by_name = _by_image_name(released, images, upstream, asked.load)
     known = kept_images(
-        _by_image_name(released, images, upstream, asked.load),
+        by_name,
         running_tag=current.get("tag") or "",
         tag=tag,
         build=build,
@@ -171,6 +172,11 @@ def stack_inputs(
         # An adopted stack may run unpinned images that no registry has.
         unpinned="adopted" in current,
     )
+    if asked.pull and asked.pull_is_default:
+        # A newer server may convert its data for good, so `auto_pull` leaves it to `pull=true`.
+        with_data = data_images.of_services_with_data(running)
+        same = kept_images(by_name, "", "", (), upstream, load=asked.load)
+        known |= {key: image for key, image in same.items() if by_name[key] in with_data}
     # A tag such as `latest` may have moved, so a tag passed with -e is resolved again.
     moving = set(tagged) - set(build)
     if asked.services:

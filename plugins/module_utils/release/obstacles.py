@@ -4,12 +4,13 @@
 
 Swarm rejects another mode for a service, and a port that another service still publishes
 (swarmkit, manager/controlapi/service.go: UpdateService, checkPortConflicts). Docker's client takes
-an existing network as it is, and deploys services in no fixed order.
+an existing network as it is, and deploys services in no fixed order. A renamed service must
+also stop before its successor opens the same data.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -17,7 +18,8 @@ from ..engine.client import short_name
 from ..model.api import Api
 from ..model.modes import mode_name
 from ..rollout.ports import ports_of
-from ..stackfile import compose
+from ..stackfile import compose, compose_mounts, mounts, pauses
+from ..stackfile.database_folders import holds_database
 
 MODES = {
     "Replicated": "replicated",
@@ -33,6 +35,7 @@ class Obstacles:
 
     Services have short names, and networks their names in Swarm. `harmless` means that no running
     task is affected. `lines` are for the plan; `rejections` name changes that lack permission.
+    `heirs` has, for each removed service whose data another takes over, that other service.
     """
 
     services: list[str] = field(default_factory=list)
@@ -41,11 +44,13 @@ class Obstacles:
     harmless: bool = False
     lines: list[str] = field(default_factory=list)
     rejections: list[str] = field(default_factory=list)
+    heirs: dict[str, str] = field(default_factory=dict)
 
     def work(self) -> dict[str, Any]:
         """Return the options of the module _stack_obstacles, or {} if there is nothing to do."""
         work = {"services": self.services, "ports": self.ports, "networks": self.networks}
-        return {**work, "harmless": self.harmless} if any(work.values()) else {}
+        heirs = {"heirs": self.heirs} if self.heirs else {}
+        return {**work, **heirs, "harmless": self.harmless} if any(work.values()) else {}
 
 
 def find(
@@ -110,6 +115,10 @@ def find(
                 for port, other in taken.items()
             ]
 
+    found.heirs = _heirs(stack, parsed, own)
+    for name, heir in found.heirs.items():
+        going.setdefault(name, f"{heir} takes over its data")
+
     found.services = sorted(going)
     found.harmless = not busy & {*going, *found.ports}
     for name in found.services:
@@ -117,6 +126,37 @@ def find(
         down = "; clients get no response meanwhile" if name in busy else ""
         found.lines.append(f"{name}: {what}, because {going[name]}{down}")
     return found
+
+
+def _heirs(stack: str, parsed: compose.Compose, own: Mapping[str, Api]) -> dict[str, str]:
+    """Return the service that newly writes to a removed service's data, by removed service."""
+    writers: dict[str, set[str]] = {}
+    for name, service in own.items():
+        for mount in mounts.of_spec(service["Spec"]):
+            if not mount.read_only:
+                writers.setdefault(mount.place, set()).add(name)
+    heirs: dict[str, str] = {}
+    for name, heir in parsed.services.items():
+        exclusive = pauses.exclusive_mounts(heir)
+        for volume in heir.volumes:
+            earlier = writers.get(compose_mounts.of_volume(stack, parsed, volume).place, set())
+            leaving = earlier - parsed.services.keys()
+            # Other data that a remaining service writes to has several writers already.
+            is_alone = holds_database(heir, volume) or (volume in exclusive and leaving == earlier)
+            if is_alone and name not in earlier:
+                heirs |= dict.fromkeys(sorted(leaving), name)
+    return heirs
+
+
+def before_steps(stack: str, work: Api, steps: Iterable[Api]) -> dict[str, Any]:
+    """Return the part of `Obstacles.work` that must be done before a release's early steps."""
+    starting = {
+        name.removeprefix(f"service {stack}_")
+        for step in (steps if work.get("heirs") else ())
+        for name in (*step["services"], *step["made"], *step["changed"])
+    }
+    names = [name for name, heir in work.get("heirs", {}).items() if heir in starting]
+    return Obstacles(services=names).work()
 
 
 def differences(body: Api, network: Api) -> list[str]:

@@ -17,6 +17,7 @@ from .comparison import Comparison
 from .config import Purpose, RecordId, ReleaseRequest
 from .database_move import Move
 from .manager_calls import STEP_FILE
+from .obstacles import before_steps
 from .outage import OutagePlan
 
 # The parts that are staged before a deployment. Objects are networks, secrets and configs, and
@@ -77,7 +78,7 @@ class Prepare:
     postponed: list[str]  # the parts that prepare.yml stages; the last step brings FILES
     logs_in: bool
     data: dict[str, Any]  # the options of _stack_data
-    leftovers: dict[str, Any]  # obstacles without running tasks
+    leftovers: dict[str, Any]  # obstacles without running tasks, or in the way of a step
     steps: list[dict[str, Any]]  # jobs.Step, with the keys that _Phases.step adds
     databases: bool  # they are created if they are missing
     restore_point: int  # this release's number if it may change them, else 0
@@ -201,7 +202,11 @@ class _Phases:
     def prepare(self, parts: list[str], inspect: Inspect, lint: LintResult | None) -> Prepare:
         steps = [self.step(*one) for one in enumerate(self.comparison.steps, 1) if self.deploys]
         data = lint.prepare if lint and self.deploys else {}
-        leftovers = self.obstacles if self.obstacles.get("harmless") else {}
+        early = before_steps(self.request.config.name, self.obstacles, steps)
+        leftovers = self.obstacles if self.obstacles.get("harmless") else early
+        # A step that fails must bring the removed services back.
+        for step in steps if early else ():
+            step["changed"] = sorted({*step["changed"], *early["services"]})
         logs_in = self.deploys and self.request.login
         config, last = self.request.config, self.request.state.last or RecordId()
         # rolling_update.yml without a tag creates missing databases, even if no service changes.

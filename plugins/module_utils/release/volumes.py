@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What a release adds to a stack file for its volumes: shared storage, and pins.
 
-A pin is a node label with the volume's name, and a constraint for it. Swarm replaces no task whose
-node meets a changed constraint, so a running service gets its pin without a restart.
+A pin is a node label with the name of a volume or host folder, and a constraint for it. Swarm
+replaces no task whose node meets a changed constraint, so a service gets its pin without a restart.
 """
 
 from __future__ import annotations
@@ -16,10 +16,10 @@ from typing import Any
 from ..engine.client import short_name
 from ..model import stopped
 from ..model.api import Api
-from ..model.ignored import MOVES
 from ..model.placement import Node, node_from_api, read_constraints, satisfies
 from ..stackfile import compose, compose_mounts, mounts
 from ..stackfile.compose_values import ComposeError
+from ..stackfile.database_folders import is_database_folder
 from ..stackfile.mounts import Mount
 
 LABEL = "node.labels."
@@ -41,14 +41,23 @@ class Running:
     ran: Sequence[str] = ()
     movable: Collection[str] = ()
     is_stopped: bool = False
+    image: str = ""
+
+    def has(self, mount: Mount) -> bool:
+        """Whether the service mounts this data."""
+        return any(own.place == mount.place for own in self.mounts)
 
 
 @dataclass(frozen=True)
 class Cluster:
-    """The nodes, and a stack's services by short name."""
+    """The nodes, and a stack's services by short name.
+
+    `network_mounts` has the mount points of network file systems, by the inspected nodes' names.
+    """
 
     nodes: Sequence[Node] = ()
     running: Mapping[str, Running] = field(default_factory=dict)
+    network_mounts: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     def holders(self, label: str) -> list[Node]:
         return [node for node in self.nodes if node.labels.get(label) == "true"]
@@ -63,6 +72,15 @@ class Cluster:
         places = self.places(service.constraints)
         by_id = {node.node_id: node for node in self.nodes}
         return places if len(places) == 1 else [by_id[n] for n in service.ran if n in by_id]
+
+    def shares(self, path: str, constraints: Iterable[str]) -> bool:
+        """Whether a host path is on a network file system on all inspected, eligible nodes."""
+        own_rules = [text for text in constraints if not mounts.pinned_volume(text)]
+        inspected = [node for node in self.places(own_rules) if node.name in self.network_mounts]
+        return bool(inspected) and all(
+            any(mounts.is_within(path, point) for point in self.network_mounts[node.name])
+            for node in inspected
+        )
 
     def is_tied(self, constraints: Iterable[str]) -> bool:
         """Whether these constraints name one node, now and after nodes are added."""
@@ -99,6 +117,7 @@ def running_of(service: Api, tasks: Iterable[Api]) -> Running:
         ran=list(dict.fromkeys(task["NodeID"] for task in ordered)),
         movable=mounts.movable(spec.get("Labels")),
         is_stopped=stopped.is_stopped(service["Spec"]),
+        image=((spec.get("TaskTemplate") or {}).get("ContainerSpec") or {}).get("Image", ""),
     )
 
 
@@ -111,11 +130,11 @@ def cluster_of(
 
 
 def prepared(
-    stack: str, document: Api, wishes: Mapping[str, Api], ignored: Collection[str] = ()
+    stack: str, document: Api, wishes: Mapping[str, Api], cluster: Cluster | None = None
 ) -> dict[str, Any]:
-    """A stack file with `volumes` of its definition.yml applied; `ignored` are lint rules.
+    """A stack file with `volumes` of its definition.yml applied. Raises ComposeError.
 
-    Raises ComposeError.
+    A service may leave its caches behind, and the host folders that the `cluster` shares.
     """
     result = copy.deepcopy(dict(document))
     defined = result.get("volumes") or {}
@@ -123,7 +142,6 @@ def prepared(
         if key in defined and (wish or {}).get("shared"):
             defined[key] = shared(stack, key, defined[key] or {})
     parsed = compose.parse(result)
-    kinds = {kind for rule, kind in MOVES.items() if rule in ignored}
     caches = {key for key, wish in wishes.items() if (wish or {}).get("cache")}
     for name, service in parsed.services.items():
         free = {
@@ -131,7 +149,8 @@ def prepared(
             for volume in service.volumes
             for mount in [compose_mounts.of_volume(stack, parsed, volume)]
             if volume.source and mount.is_data and not mount.is_remote
-            if volume.kind in kinds or volume.source in caches
+            if volume.source in caches
+            or (cluster and mount.path and cluster.shares(mount.path, service.constraints))
         }
         if free != mounts.movable(service.labels):
             labels = {**service.labels, mounts.MOVABLE: ",".join(sorted(free))}
@@ -166,11 +185,21 @@ def is_shared(body: Api) -> bool:
     return named and device.startswith(f"{mounts.SHARED_ROOT}/")
 
 
-def pinned(stack: str, document: Api, cluster: Cluster, new: bool = True) -> dict[str, Any]:
-    """A stack file in which services stay with their local volumes. Raises ComposeError.
+def pin_name(stack: str, mount: Mount) -> str:
+    """Return the name in a mount's pin, or "" if no pin can locate its data."""
+    if mount.is_plain:
+        return mount.name
+    is_folder = mount.path.startswith("/") and not mount.is_remote
+    # Two stacks may use one path on different nodes.
+    return f"{stack}_{mounts.volume_stem(mount.path)}" if is_folder and mount.is_data else ""
 
-    A volume gets a pin when a service with one replica writes to it. Others that mount it follow,
-    unless they already run with copies of their own. Without `new` only existing pins count.
+
+def pinned(stack: str, document: Api, cluster: Cluster, new: bool = True) -> dict[str, Any]:
+    """A stack file in which services stay with their local data. Raises ComposeError.
+
+    A volume or host folder gets a pin when a service whose tasks can share a node writes to it.
+    Others that mount it follow, unless they already run with copies of their own. Without `new`
+    only existing pins count.
     """
     result, parsed = copy.deepcopy(dict(document)), compose.parse(document)
     own = {
@@ -180,22 +209,33 @@ def pinned(stack: str, document: Api, cluster: Cluster, new: bool = True) -> dic
     users: dict[str, dict[str, Mount]] = {}
     for name, service in parsed.services.items():
         for mount in compose_mounts.of_service(stack, parsed, service):
-            if mount.is_plain and mount.name not in mounts.movable(service.labels):
-                users.setdefault(mount.name, {}).setdefault(name, mount)
+            if (pin := pin_name(stack, mount)) and mount.name not in mounts.movable(service.labels):
+                users.setdefault(pin, {}).setdefault(name, mount)
+    folders = {pin for pin, mounting in users.items() if any(m.path for m in mounting.values())}
     pins: dict[str, list[str]] = {name: [] for name in parsed.services}
-    for volume, mounting in sorted(users.items()):
-        rule = mounts.pin_constraint(volume)
-        single = [name for name in mounting if _is_single(parsed.services[name])]
-        writers = [n for n in single if not mounting[n].read_only and not mounting[n].external]
+    for pin in sorted(users, key=lambda pin: (pin in folders, pin)):
+        rule, mounting = mounts.pin_constraint(pin), users[pin]
+        # A restore or a move takes a volume's pin elsewhere, and a second pin would block that.
+        if pin in folders and all(pins[name] for name in mounting):
+            continue
+        united = {
+            name: mount
+            for name, mount in mounting.items()
+            if _can_unite(parsed.services[name], mount, cluster)
+        }
+        writers = [name for name, mount in united.items() if not mount.read_only]
+        writers = [name for name in writers if not united[name].external]
         writers = [name for name in writers if _has_node(own[name], cluster)]
         had = any(rule in one.constraints for one in cluster.running.values())
-        exists = bool(cluster.holders(mounts.PIN + volume)) or (had and new)
-        if not exists and not (new and writers and _together(volume, single, cluster)):
+        exists = bool(cluster.holders(mounts.PIN + pin)) or (had and new)
+        if not exists and not (new and writers and _together(united, cluster)):
             continue
         leads = exists or any(not cluster.is_tied(own[name]) for name in writers)
-        for name in mounting:
-            follows = leads and _follows(parsed.services[name], cluster.running.get(name), rule)
-            if (name in single or follows) and not cluster.is_tied(own[name]):
+        for name, mount in mounting.items():
+            running = cluster.running.get(name)
+            earlier = running if running and running.has(mount) else None
+            follows = leads and _follows(parsed.services[name], earlier, rule)
+            if (name in united or follows) and not cluster.is_tied(own[name]):
                 pins[name].append(rule)
     for name, service in parsed.services.items():
         if (rules := own[name] + pins[name]) != list(service.constraints):
@@ -203,8 +243,24 @@ def pinned(stack: str, document: Api, cluster: Cluster, new: bool = True) -> dic
     return result
 
 
-def _is_single(service: compose.Service) -> bool:
-    return service.mode == "replicated" and service.replicas < 2
+def _can_unite(service: compose.Service, mount: Mount, cluster: Cluster) -> bool:
+    """Whether all tasks of a service belong on one node with a mount, and lose nothing there."""
+    if service.mode != "replicated":
+        return False
+    if service.replicas < 2:
+        return True
+    if mount.read_only or _needs_several_nodes(service):
+        return False
+    running = cluster.running.get(service.name)
+    is_split = bool(running and running.has(mount) and len(cluster.homes(running)) > 1)
+    # Two servers on one volume destroy a database.
+    return not (is_split or is_database_folder(service, mount.target))
+
+
+def _needs_several_nodes(service: compose.Service) -> bool:
+    takes_host_port = any(port.mode == "host" and port.published for port in service.ports)
+    most = 1 if takes_host_port else service.max_replicas_per_node
+    return 0 < most < service.replicas
 
 
 def _has_node(constraints: Iterable[str], cluster: Cluster) -> bool:
@@ -212,20 +268,23 @@ def _has_node(constraints: Iterable[str], cluster: Cluster) -> bool:
     return bool(cluster.places(t for t in constraints if LABEL in t or "node.role" in t))
 
 
-def _together(volume: str, names: Iterable[str], cluster: Cluster) -> bool:
-    """Return whether these services' copies of a volume are on at most one node."""
-    running = [cluster.running[name] for name in names if name in cluster.running]
-    having = [one for one in running if volume in (mount.name for mount in one.mounts)]
+def _together(mounting: Mapping[str, Mount], cluster: Cluster) -> bool:
+    """Return whether these services' copies of a mount are on at most one node."""
+    having = [
+        running
+        for name, running in cluster.running.items()
+        if name in mounting and running.has(mounting[name])
+    ]
     return len({node.node_id for one in having for node in cluster.homes(one)[:1]}) < 2
 
 
-def _follows(service: compose.Service, running: Running | None, rule: str) -> bool:
-    """Whether a service with several tasks, or a job, gets a volume's pin."""
-    if 0 < service.max_replicas_per_node < service.replicas:
+def _follows(service: compose.Service, earlier: Running | None, rule: str) -> bool:
+    """Whether a service with several tasks, or a job, gets a pin. `earlier` has the mount too."""
+    if _needs_several_nodes(service):
         return False
-    if running is None:
+    if earlier is None:
         return not service.mode.startswith("global")
-    return rule in running.constraints or (running.replicas is not None and running.replicas < 2)
+    return rule in earlier.constraints or (earlier.replicas is not None and earlier.replicas < 2)
 
 
 def unplaced(document: Api, cluster: Cluster) -> list[str]:

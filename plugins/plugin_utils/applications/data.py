@@ -5,17 +5,13 @@
 from __future__ import annotations
 
 import os
-import re
 import shlex
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from ...module_utils.dialect.images import DATA_FOLDERS
-from ...module_utils.model.findings import Finding, error, notice, warning
+from ...module_utils.model.findings import Finding, error, warning
 from ...module_utils.stackfile.compose import Volume
-from ...module_utils.stackfile.relative_mounts import DATA
-from ...module_utils.stackfile.schema import as_list
 from . import mounts as application_mounts
 from .kinds import is_database
 from .model import Application, Service
@@ -26,8 +22,6 @@ from .uses import Mounted, Use, Used
 OVERRIDE = "compose.server.yml"
 CERTAIN, GUESS = "mount-data", "mount-dropped"
 _OWN_FOLDERS = ("inventory", "credentials", "backups", "artifacts", "stacks", "collections")
-_CLIENT = re.compile(r"\b(?:psql|pg_\w+|mysql(?:dump|admin)?|mongo(?:sh|dump|\w*port)|\w+-cli)\b")
-_CACHES = ("redis", "valkey")
 
 
 def dropped_folders(before: Application, after: Application | None = None) -> Iterator[Mounted]:
@@ -121,34 +115,3 @@ def _described(mounted: Mounted, used: Used) -> tuple[str, str]:
     what = "this database" if used.use == Use.DATABASE else "what it writes there"
     verb = "loses" if used.is_certain else "may lose"
     return f"{gone}, {name} {verb} {what} with each release", remedy
-
-
-def check_databases(application: Application) -> Iterator[Finding]:
-    """Report the database servers without a mount for their data."""
-    for name, service in application.services.items():
-        has_mount = as_list(service.body.get("tmpfs")) or any(
-            one.kind != "bind" or DATA.fullmatch(one.target) or one.source.startswith("/")
-            for one in service.mounts
-            if not (one.read_only or one.target.startswith(("/etc/", "/docker-entrypoint")))
-        )
-        keeps_data = is_database(service) and service.program not in ("memcached", "pgbouncer")
-        is_client = _CLIENT.search(service.command)
-        if not keeps_data or has_mount or is_client or service.body.get("volumes_from"):
-            continue
-        where, rule = application.place(service), "database-volume"
-        image = (service.built.base or str(service.body.get("image"))).split("/")
-        if service.program in DATA_FOLDERS and image[-2:-1] in ([], ["library"]):
-            text = (
-                f"{name} has no volume, so a release makes one from its name and the image's "
-                "VOLUME. If either changes, the database starts empty"
-            )
-            yield notice(where, text, rule)
-        elif service.program in _CACHES:
-            yield notice(where, f"{name} has no volume, and needs one unless it is a cache", rule)
-        else:
-            text = f"the database {name} has no volume, so each new task may start empty"
-            remedy = (
-                "Mount a named volume at its data folder. If it runs already, use 'monsterstack "
-                f"volume keep --path FOLDER --service {shlex.quote(name)}'."
-            )
-            yield warning(where, text, remedy, rule)

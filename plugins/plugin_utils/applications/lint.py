@@ -212,7 +212,6 @@ def check(
     built = {name: Sources(top) for name in front if (top := application.services[name].context)}
     closed = [f"{one['service']}:{one.get('port')}" for one in routes if one.get("edge_only")]
     found += _consoles(application, closed, front)
-    found += data.check_databases(application)
     found += secrets.check_known(application, built)
     found += secrets.check_empty(application)
     if domain:

@@ -24,9 +24,10 @@ from ...module_utils.release import database_move, move_record, outage, values_o
 from ...module_utils.release.comparison import Comparison
 from ...module_utils.release.config import Purpose, ReleaseRequest
 from ...module_utils.release.plan import Inspect, LintResult, ReleasePlan, file_head, lint_options
-from ...module_utils.stackfile import compose, dialect
+from ...module_utils.stackfile import compose
 from ...module_utils.stackfile.compose_values import ComposeError
 from ...module_utils.stackfile.schedule import Schedule, ScheduleError, is_cronjob
+from ...module_utils.volumes import image_volumes
 from . import volume_commands
 from .remote_manager import RemoteManager, image_request
 
@@ -49,7 +50,7 @@ class Planner:
     """Its methods raise RejectedError, ComposeError and EngineError.
 
     `known` are the options of the lint that neither the request nor the comparison has, and the
-    comparison's `node_volumes`.
+    comparison's `node_volumes` and `network_mounts`.
     """
 
     def __init__(
@@ -73,6 +74,7 @@ class Planner:
         if config.is_from_record:
             self._expect_file(options.compose_text or "")
         options = replace(options, node_volumes=self._known.get("node_volumes", ()))
+        options = replace(options, network_mounts=self._known.get("network_mounts", {}))
         compared, summary = comparison.compare(manager, options, manager, digest_of)
         if request.purpose is not Purpose.EVALUATE and compared.with_action("new"):
             moved = move_record.recorded(
@@ -137,9 +139,11 @@ class Planner:
         with suppress(ComposeError, ScheduleError):
             document = compose.load(text)
             services = compose.parse(document).services.values()
-            if _pulls(self._request, text) and not self._request.config.is_from_record:
+            if _pulls(self._request) and not self._request.config.is_from_record:
                 running = self._request.state.running
                 self._manager.expect_pulls(image_configs.likely_pulls(document, running))
+                plain = image_volumes.likely_pulls(document, self._request.config.before, running)
+                self._manager.expect_pulls(dict.fromkeys(plain, False))
             self._expect_images(service.image for service in services)
             self._expect_changed_files(services)
             for schedule in (
@@ -168,9 +172,9 @@ def _usual_requests(request: ReleaseRequest) -> list[str]:
     return compared if request.purpose is Purpose.EVALUATE else compared + linted
 
 
-def _pulls(request: ReleaseRequest, text: str) -> bool:
-    """Return whether the manager may pull the images of this stack file."""
-    return dialect.KEY in text and request.purpose is Purpose.RELEASE and not request.dry
+def _pulls(request: ReleaseRequest) -> bool:
+    """Return whether the manager may pull images."""
+    return request.purpose is Purpose.RELEASE and not request.dry
 
 
 def _comparison_options(
@@ -201,7 +205,6 @@ def _comparison_options(
         compose_text=text,
         jobs=jobs,
         volumes=config.volumes,
-        ignore=config.ignored_rules,
         recreate=config.recreate,
         canary_seconds=request.canary_seconds,
         serial=config.serial,
@@ -212,5 +215,5 @@ def _comparison_options(
         restores=config.is_from_record,
         schedule=config.schedule,
         is_preview=config.is_preview,
-        pulls=_pulls(request, text),
+        pulls=_pulls(request),
     ), lines

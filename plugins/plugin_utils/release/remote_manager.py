@@ -76,6 +76,9 @@ class RemoteManager(RecordedEngine, Tools):
         self.expect(*map(image_request, references))
         return found | dict(self._run(Tools.pull, references))
 
+    def try_pull(self, reference: str, needs_shell: bool) -> dict[str, dict[str, Any]]:
+        return dict(self._run(Tools.try_pull, reference, needs_shell))
+
     def changed_files(self, old: str, new: str, folders: Sequence[str]) -> list[str]:
         return list(self._run(Tools.changed_files, old, new, folders))
 

@@ -238,25 +238,6 @@ def test_pulled_images_can_write_to_their_folders(tmp_path):
     assert (set(services), services["db"].get("user")) == ({"web", "web-owner", "db"}, None)
 
 
-@pytest.mark.parametrize(
-    ("body", "level"),
-    [
-        ({"image": "postgres:17"}, "notice"),
-        ({"image": "bitnami/postgresql:17"}, "warning"),
-        ({"image": "elasticsearch:9", "volumes": ["./a.yml:/etc/a.yml"]}, "warning"),
-        ({"image": "redis:8"}, "notice"),
-        ({"image": "postgres:17", "command": "psql -h other"}, ""),
-        ({"image": "elasticsearch:9", "tmpfs": "/usr/share/elasticsearch/data"}, ""),
-        ({"image": "memcached"}, ""),
-        (DB, ""),
-    ],
-)
-def test_a_database_without_a_volume_gets_a_finding(tmp_path, body, level):
-    site = Site(tmp_path, {"compose.yml": compose(["db"], web=WEB, db=body), "a.yml": "a"})
-    found = [one.level for one in site.findings() if one.rule == "database-volume"]
-    assert found == [level] * bool(level)
-
-
 def test_the_project_mount_is_removed_from_a_database(tmp_path):
     site = Site(tmp_path, CASES / "advice-project-mount")
     assert (mounts(site, "db"), site.plan.findings) == ({"/var/lib/postgresql/data": "rows"}, [])

@@ -151,8 +151,22 @@ def test_a_smoke_test_uses_a_loopback_port_only_while_it_is_kept(facts, port, le
 DATA = "/var/lib/postgresql/data"
 
 
-def test_official_images_get_a_finding_without_a_cluster():
-    assert details(case("image-volume"), "image-volume") == ["/var/www/html", DATA]
+def added(document):
+    """Return the paths at which a first release adds a volume."""
+    services = compose.parse(lint.planned_document("shop", document, lint.Swarm(), {}, ())).services
+    written = compose.parse(document).services
+    return [
+        volume.target
+        for name, service in services.items()
+        for volume in service.volumes
+        if volume not in written[name].volumes
+    ]
+
+
+def test_official_images_get_a_volume_without_a_cluster():
+    assert added(case("image-volume")) == ["/var/www/html", DATA]
+    assert details(case("image-volume"), "image-volume") == []
+    assert added(case("plain-database-without-volume")) == [DATA]
 
 
 VOLUMES = {
@@ -162,6 +176,9 @@ VOLUMES = {
     "a file below": ({"volumes": [f"/etc/a.conf:{DATA}/a.conf"]}, [DATA]),
     "version 18": ({"image": "postgres:18", "volumes": ["db:/var/lib/postgresql"]}, []),
     "moved": ({"volumes": ["db:/pg"], "environment": {"PGDATA": "/pg/data"}}, []),
+    "anonymous": ({"volumes": [DATA]}, [DATA]),
+    "disposable": ({"labels": {"monsterstack.swarm.disposable": DATA}}, []),
+    "several tasks": ({"deploy": {"replicas": 2}}, []),
     "a client": ({"command": "psql"}, []),
     "a job": ({"deploy": {"mode": "replicated-job"}}, []),
     "another publisher": ({"image": "example/postgres:17"}, []),
@@ -169,9 +186,9 @@ VOLUMES = {
 
 
 @pytest.mark.parametrize(("body", "paths"), VOLUMES.values(), ids=VOLUMES)
-def test_only_a_volume_that_loses_data_gets_a_finding(body, paths):
+def test_only_a_volume_that_would_lose_data_gets_a_name(body, paths):
     document = {**cache(**{"image": "postgres:17", **body}), "volumes": {"db": {}}}
-    assert details(document, "image-volume") == paths
+    assert added(document) == paths
 
 
 def test_any_image_gets_a_finding_from_the_manager_or_from_its_tasks():

@@ -588,6 +588,7 @@ def test_every_rule_has_a_case() -> None:
     # test_init_keeps_data.py, test_init_advice.py, test_init_for_*.py
     elsewhere |= {"mount-data", "mount-dropped", "database-volume", "database-tables"}
     elsewhere |= {"secret-known", "secret-empty", "env-unread", "env-built", "network-external"}
+    elsewhere |= {"data-abandoned", "database-version"}  # tests/unit/volumes
     elsewhere |= {"env-lost"}  # test_supplied.py
     elsewhere |= {"env-dollar", "env-number"}  # test_typed_values.py
     elsewhere |= {"env-vault", "env-shared", "staging-shared"}  # test_env_files.py, test_staging.py
@@ -795,17 +796,6 @@ class Manager(Engine):
         if path not in self.answers:
             raise EngineError(404, "No such image")
         return self.answers[path]
-
-
-def test_a_renamed_database_gets_the_advice_to_keep_its_volume() -> None:
-    """With a volume of its own, the renamed database server would start empty."""
-    compose_file = compose.parse({**database(**on("w1")), "volumes": {"data": None}})
-    there = {("shop_data", "postgres"): ("shop_old", frozenset({"w1"}))}
-    swarm = known(taken_data=there, leaving=frozenset({"shop_old"}))
-    (found,) = [one for one in lint(compose_file, "shop", swarm) if one.rule == "database-shared"]
-    assert "which goes only after this release" in found.problem
-    assert "Keep the volume" in found.remedy
-    assert "'docker service scale shop_old=0'" in found.remedy
 
 
 def test_the_lint_gathers_ports_objects_and_images_from_a_manager() -> None:

@@ -26,7 +26,7 @@ CASES = {
     "all": (
         DATA,
         {**UPDATE, **ROLLBACK, "replicas": 3},
-        ["update_config", "rollback_config", "replicas"],
+        ["replicas"],
     ),
     "a global service": (DATA, {**UPDATE, "mode": "global"}, ["update_config"]),
     "a job with several tasks": (DATA, {"mode": "replicated-job", "replicas": 2}, ["replicas"]),
@@ -58,13 +58,15 @@ def found(mounts, deploy):
 
 
 @pytest.mark.parametrize(("mounts", "deploy", "keys"), CASES.values(), ids=CASES)
-def test_two_tasks_writing_to_one_local_volume_get_a_warning(mounts, deploy, keys):
+def test_an_overlap_on_one_local_volume_is_an_error_and_replicas_a_warning(mounts, deploy, keys):
     findings = found(mounts, deploy)
-    assert [(one.level, one.where) for one in findings] == [("warning", "service app")] * len(keys)
+    levels = ["warning" if key == "replicas" else "error" for key in keys]
+    assert [(one.level, one.where) for one in findings] == [(one, "service app") for one in levels]
     for finding, key in zip(findings, keys, strict=True):
         assert key in finding.remedy
         assert LABEL in finding.remedy
 
 
-def test_volume_writers_stays_a_warning_under_strict():
-    assert [one.level for one in lint.judge(found(DATA, UPDATE), {"strict": True})] == ["warning"]
+def test_replicas_on_one_volume_stay_a_warning_under_strict():
+    findings = lint.judge(found(DATA, {"replicas": 2}), {"strict": True})
+    assert [one.level for one in findings] == ["warning"]

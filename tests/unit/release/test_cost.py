@@ -60,7 +60,7 @@ KILOBYTES = {
     "image_info": 34,
     # This and the next request the routes, which only a manager reaches. This one scans again too.
     "_release_plan": 190,
-    "stack_verdict": 245,
+    "stack_verdict": 250,
     "_release_finish": 183,
     "_registry_expire": 65,
     "stack_absent": 103,
@@ -134,7 +134,8 @@ def link(tmp_path, engine):
 
 
 @needs_client
-def test_the_controller_computes_the_managers_plan_with_one_call(link):
+def test_the_controller_computes_the_managers_plan_with_one_call(link, engine):
+    engine.kept |= {f"images/{name}%3A2/json": {"Config": {}} for name in ("web", "mail")}
     schedule = {"mail": {"when": "0 3 * * *"}}
     planned = link.plan(shop(2), schedule=schedule, pipeline=3)
     assert len(link.calls) == 1

@@ -29,6 +29,7 @@ WEB = {"image": "web:1", "secrets": ["token"], "configs": ["page"], "volumes": [
 def engine(tmp_path):
     with Swarm(str(tmp_path / "s")) as server:
         server.kept |= {"nodes": [NODE], "version": {}, "swarm": {}}
+        server.kept["images/web%3A1/json"] = {"Config": {}}
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
         server.shutdown()

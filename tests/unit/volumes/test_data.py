@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host_parsers
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import data
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
@@ -68,14 +69,15 @@ def cluster(document=None, ran=None, labels=None):
             service.replicas if service.mode == "replicated" else None,
             (ran or {}).get(name, ["w1"]),
             mounts.movable(service.labels),
+            image=service.image,
         )
         for name, service in (parsed.services if parsed else {}).items()
     }
     return volumes.Cluster(nodes, running)
 
 
-def arranged(document, there, wishes=None, ignored=()):
-    return volumes.pinned("s", volumes.prepared("s", document, wishes or {}, ignored), there)
+def arranged(document, there, wishes=None):
+    return volumes.pinned("s", volumes.prepared("s", document, wishes or {}, there), there)
 
 
 def pinned_services(document):
@@ -99,12 +101,36 @@ PINS = {
         ["web"],
     ),
     "it waits for a label": (file(one("node.labels.type == db")), cluster(), []),
-    "several replicas": (file(one(replicas=2)), cluster(), []),
+    "several replicas": (file(one(replicas=2)), cluster(), ["web"]),
+    "replicas that run on one node": (
+        file(one(replicas=2)),
+        cluster(file(one(replicas=2))),
+        ["web"],
+    ),
+    "replicas with split data": (
+        file(one(replicas=2)),
+        cluster(file(one(replicas=2)), {"web": ["w1", "w2"]}),
+        [],
+    ),
+    "spread replicas that get their first volume": (
+        file(one(replicas=2)),
+        cluster(file(one(mount=[], replicas=2)), {"web": ["w1", "w2"]}),
+        ["web"],
+    ),
+    "replicas of a database": (file(one(mount="data:/var/lib/mysql", replicas=2)), cluster(), []),
+    "replicas with a port of the host": (
+        file({**one(replicas=2), "ports": [{"target": 80, "published": 80, "mode": "host"}]}),
+        cluster(),
+        [],
+    ),
     "global": (file(one(mode="global")), cluster(), []),
     "only read": (file(one(mount="data:/data:ro")), cluster(), []),
     "NFS": (file(body=NFS), cluster(), []),
-    "a folder may be the user's own mount": (file(body=bound("/srv/a")), cluster(), []),
-    "so may an external volume": (file(body={"external": True, "name": "s_data"}), cluster(), []),
+    "an external volume may be a network mount": (
+        file(body={"external": True, "name": "s_data"}),
+        cluster(),
+        [],
+    ),
     "a volume for each slot": (file(body={"name": "d{{.Task.Slot}}"}), cluster(), []),
     "scaled up": (file(one(replicas=3)), PINNED, ["web"]),
     "scaled to one on each node": (
@@ -132,9 +158,14 @@ def test_only_services_that_could_leave_their_local_volume_are_pinned(document, 
     assert document == given
 
 
-@pytest.mark.parametrize(("wishes", "ignored"), [(CACHE, ()), (SHARED, ()), ({}, ["volume-moves"])])
-def test_opting_out_takes_a_pin_away(wishes, ignored):
-    assert pinned_services(arranged(file(one(RULE)), PINNED, wishes, ignored)) == []
+@pytest.mark.parametrize("wishes", [CACHE, SHARED])
+def test_opting_out_takes_a_pin_away(wishes):
+    assert pinned_services(arranged(file(one(RULE)), PINNED, wishes)) == []
+
+
+def test_a_service_that_an_ignored_rule_had_freed_is_pinned_again():
+    freed = file(one(labels={mounts.MOVABLE: "s_data"}))
+    assert pinned_services(arranged(freed, cluster(freed))) == ["web"]
 
 
 def test_an_earlier_release_gets_only_pins_that_exist():
@@ -149,10 +180,14 @@ def test_a_shared_volume_is_a_folder_below_the_mount_point():
         arranged(file(body=NFS), cluster(), SHARED)
 
 
-def checked(document, there, held=None, wishes=None, writes=None):
-    """The outcome where the nodes answer with `held`: {node: {volume or path: entry}}."""
+def checked(*arguments, **options):
+    return data.check(probed(*arguments, **options))
+
+
+def probed(document, there, held=None, wishes=None, writes=None, earlier=()):
+    """The release where the nodes answer with `held`: {node: {volume or path: entry}}."""
     parsed = compose.parse(arranged(document, there, wishes))
-    release = data.Release("s", parsed, set(parsed.services), there)
+    release = data.Release("s", parsed, set(parsed.services), there, earlier=earlier)
     seen = {
         asked["node"]: {
             **{
@@ -165,7 +200,7 @@ def checked(document, there, held=None, wishes=None, writes=None):
         }
         for asked in data.questions(release)
     }
-    return data.check(replace(release, seen=seen))
+    return replace(release, seen=seen)
 
 
 ON_W1 = {"w1": {"s_data": FULL}}
@@ -260,18 +295,24 @@ GUARDED = {
         [],
     ),
     "a missing folder": (file(one(W1, mount=IN_SRV)), cluster(), {}, ["bind-missing"]),
-    "a folder missing on some": (file(one(mount=IN_SRV)), cluster(), SRV, ["bind-missing"]),
+    "a folder missing on some": (file(one(mount=f"{IN_SRV}:ro")), cluster(), SRV, ["bind-missing"]),
     "a folder that is there": (file(one(W1, mount=IN_SRV)), cluster(), SRV, []),
-    "a folder's service is freed": (
-        file(one(mount=IN_SRV)),
+    "a folder's service is sent elsewhere": (
+        file(one(W2, mount=IN_SRV)),
         cluster(file(one(W1, mount=IN_SRV))),
         SRV_EVERYWHERE,
         LEFT,
     ),
-    "a folder's service is scaled": (
+    "a folder's service is scaled with its pin": (
         file(one(mount=IN_SRV, replicas=2)),
         cluster(file(one(mount=IN_SRV))),
         SRV_EVERYWHERE,
+        [],
+    ),
+    "two nodes have a database in the folder": (
+        file(one(mount="/srv/a:/var/lib/mysql")),
+        cluster(),
+        {**SRV, "w2": {"/srv/a": FOLDER}},
         LEFT,
     ),
     "on the user's own mount": (
@@ -286,12 +327,6 @@ GUARDED = {
         cluster(file(one(replicas=2)), {"web": ["w1", "w2"]}),
         ON_W1,
         LEFT,
-    ),
-    "unchanged, and never pinned": (
-        file(one(replicas=2)),
-        cluster(file(one(replicas=2)), {"web": ["w1", "w2"]}),
-        ON_W1,
-        [],
     ),
 }
 
@@ -336,6 +371,38 @@ PLACES = {
 @pytest.mark.parametrize(("document", "there", "held", "node"), PLACES.values(), ids=PLACES)
 def test_a_pin_goes_to_the_node_with_the_data_or_the_best_eligible_one(document, there, held, node):
     assert checked(document, there, held).labels == {PIN: node}
+
+
+FOLDER_PIN = f"{mounts.PIN}s_{mounts.volume_stem('/srv/a')}"
+IN_FOLDER = file(one(mount="/srv/a:/var/lib/postgresql/data"))
+NFS_MOUNTS = {name: ["/srv"] for name in ("m1", "w1", "w2")}
+FOLDER_PINS = {
+    "where the data is": (IN_FOLDER, cluster(), {}, {FOLDER_PIN: "w1"}),
+    "where it runs": (IN_FOLDER, cluster(IN_FOLDER, {"web": ["w2"]}), {}, {FOLDER_PIN: "w2"}),
+    "a volume that is the folder": (file(body=bound("/srv/a")), cluster(), {}, {FOLDER_PIN: "w1"}),
+    "a network mount": (IN_FOLDER, replace(cluster(), network_mounts=NFS_MOUNTS), {}, {}),
+    "a network mount that one node lacks": (
+        IN_FOLDER,
+        replace(cluster(), network_mounts={**NFS_MOUNTS, "w2": []}),
+        {},
+        {FOLDER_PIN: "w1"},
+    ),
+    "a cache": (IN_FOLDER, cluster(), {"/srv/a": {"cache": True}}, {}),
+    "only read": (file(one(mount=f"{IN_SRV}:ro")), cluster(), {}, {}),
+    "a volume's pin is enough": (file(one(mount=["data:/a", IN_SRV])), PINNED, {}, {}),
+}
+
+
+@pytest.mark.parametrize(
+    ("document", "there", "wishes", "labels"), FOLDER_PINS.values(), ids=FOLDER_PINS
+)
+def test_a_written_host_folder_is_pinned_unless_all_nodes_share_it(document, there, wishes, labels):
+    assert checked(document, there, SRV_EVERYWHERE, wishes).labels == labels
+
+
+def test_a_host_names_the_mount_points_of_its_network_file_systems():
+    table = "/dev/a / ext4 rw\nh:/x /mnt/my\\040files nfs4 rw\nnfsd /proc/fs/x proc rw\n"
+    assert host_parsers.network_mounts(table) == ["/mnt/my files"]
 
 
 def test_a_new_volume_goes_to_a_node_that_the_inventory_reaches():

@@ -1,0 +1,189 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reject a database server on the files of another major version.
+
+PostgreSQL does not start on them. MySQL, MariaDB and MongoDB reject them or convert them for good.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from enum import Enum
+
+from ..model.findings import Finding
+from ..model.references import image_name, parse_reference
+from ..records.history import same_image
+from ..stackfile import mounts
+from ..stackfile.compose import Service
+from ..stackfile.database_folders import is_database_folder
+from ..stackfile.mounts import Mount
+from .data_facts import Release
+from .facts import service_finding
+
+RULE = "database-version"
+RECIPE = "docs/common-applications.md#a-databases-major-upgrade"
+
+# Returns an image's environment, which is empty if the manager lacks the image.
+EnvironmentOf = Callable[[str], Mapping[str, str]]
+
+
+class Server(str, Enum):
+    POSTGRES = "PostgreSQL"
+    MARIADB = "MariaDB"
+    MYSQL = "MySQL"
+    MONGO = "MongoDB"
+
+
+@dataclass(frozen=True)
+class Signs:
+    """How an image shows a server's version. `oldest` rules out tags that count something else."""
+
+    variables: tuple[str, ...]
+    images: str
+    oldest: int
+
+
+SIGNS = {
+    Server.POSTGRES: Signs(("PG_MAJOR", "PG_VERSION"), "postgres(?:ql)?|postgis", 9),
+    Server.MARIADB: Signs(("MARIADB_VERSION", "MARIADB_MAJOR"), "mariadb", 5),
+    Server.MYSQL: Signs(("MYSQL_VERSION", "MYSQL_MAJOR"), "mysql(?:-server)?", 5),
+    Server.MONGO: Signs(("MONGO_VERSION", "MONGO_MAJOR"), "mongo(?:db)?", 3),
+}
+# Debian's package versions begin with an epoch, as in 1:11.4.2+maria.
+_NUMBERS = re.compile(r"(?:\d:)?(\d{1,2})(?:\.(\d+))?(?=$|[-.+~_]|beta|rc)")
+_EXTENSION_TAG = re.compile(r"(?:^|-)pg(\d\d)\b")
+
+
+@dataclass(frozen=True)
+class Version:
+    """A server's series: the numbers within which its files stay compatible."""
+
+    server: Server
+    series: tuple[int, ...]
+
+    @classmethod
+    def parse(cls, server: Server, text: str) -> Version | None:
+        match = _NUMBERS.match(text)
+        if not match or int(match[1]) < SIGNS[server].oldest:
+            return None
+        numbers = tuple(int(number) for number in match.groups() if number)
+        has_one_number = server is Server.POSTGRES and numbers[0] >= 10
+        return cls(server, numbers[:1] if has_one_number else numbers)
+
+    @property
+    def number(self) -> str:
+        return ".".join(map(str, self.series))
+
+    def __str__(self) -> str:
+        return f"{self.server.value} {self.number}"
+
+    def matches(self, other: Version) -> bool:
+        """Return whether the versions agree as far as both are known: a tag may say only 8."""
+        pairs = zip(self.series, other.series)
+        return self.server is other.server and all(own == theirs for own, theirs in pairs)
+
+
+def version_of(image: str, environment: Mapping[str, str]) -> Version | None:
+    """Return the server in an image, by the image's environment or else by its tag."""
+    for server, signs in SIGNS.items():
+        for variable in signs.variables:
+            if version := Version.parse(server, environment.get(variable, "")):
+                return version
+    tag = parse_reference(image).tag
+    for server, signs in SIGNS.items():
+        if re.fullmatch(signs.images, image_name(image)):
+            return Version.parse(server, tag)
+    extension = _EXTENSION_TAG.search(tag)
+    return Version.parse(Server.POSTGRES, extension[1]) if extension else None
+
+
+def _earlier_images(release: Release, service: Service, mount: Mount) -> list[str]:
+    """Return the image that has used the data so far: the service's own, or a renamed one's."""
+    running = release.cluster.running
+    if service.name in running and running[service.name].has(mount):
+        return [running[service.name].image]
+    leaving = [old for name, old in running.items() if name not in release.compose.services]
+    return [old.image for old in leaving if old.has(mount)]
+
+
+def _exposed(release: Release, service: Service) -> Iterator[Mount]:
+    """Yield a service's mounts that may have a database, and that get another image."""
+    # An image such as pgautoupgrade is made for the files of an older version.
+    is_tool = service.may_end or service.is_awaited or "upgrade" in image_name(service.image)
+    if is_tool or service.mode.endswith("-job"):
+        return
+    moved = service.environment.get("PGDATA", "")
+    for mount in release.mounts_of(service):
+        is_known = is_database_folder(service, mount.target) or version_of(service.image, {})
+        has_database = is_known or (moved and mounts.is_within(moved, mounts.normal(mount.target)))
+        earlier = _earlier_images(release, service, mount)
+        is_same = any(same_image(service.image, image) for image in earlier)
+        if has_database and mount.is_data and not (mount.read_only or is_same):
+            yield mount
+
+
+def to_inspect(release: Release) -> list[Mount]:
+    """Return the mounts whose version files the nodes must read."""
+    return [mount for service in release.services for mount in _exposed(release, service)]
+
+
+def _stored(release: Release, service: Service, mount: Mount) -> list[Version] | None:
+    """Return the versions that the files name, or None if a node with them was not inspected."""
+    nodes = release.homes(mount, service) or release.cluster.places(service.constraints)
+    entries = [release.entry(node, mount) for node in nodes]
+    versions = [
+        Version.parse(Server(server), text)
+        for entry in filter(None, entries)
+        for server, text in entry.get("versions", ())
+    ]
+    known = list(dict.fromkeys(filter(None, versions)))
+    is_readable = bool(mount.path or mount.is_plain) and None not in entries
+    return known if known or is_readable else None
+
+
+def _conflict(
+    new: Version, running: Sequence[Version], stored: Sequence[Version] | None
+) -> Version | None:
+    """Return the version of the data if the new server does not match it."""
+    if any(map(new.matches, running)):
+        return None
+    # Only PostgreSQL's file is always there and current. The others' may predate an upgrade.
+    if new.server is Server.POSTGRES and stored is not None:
+        evidence = stored
+    else:
+        evidence = running or stored or ()
+    return None if any(map(new.matches, evidence)) else next(iter(evidence), None)
+
+
+def check(release: Release, environment_of: EnvironmentOf) -> Iterator[Finding]:
+    for service in release.services:
+        for mount in _exposed(release, service):
+            new = version_of(service.image, environment_of(service.image))
+            if new is None:
+                break
+            images = _earlier_images(release, service, mount)
+            versions = {image: version_of(image, environment_of(image)) for image in images}
+            running = list(filter(None, versions.values()))
+            stored = _stored(release, service, mount)
+            is_own = stored or is_database_folder(service, mount.target)
+            if is_own and (old := _conflict(new, running, stored)):
+                matching = [image for image, version in versions.items() if version == old]
+                yield _finding(service, mount, old, new, matching)
+                break
+
+
+def _finding(
+    service: Service, mount: Mount, old: Version, new: Version, old_images: Sequence[str]
+) -> Finding:
+    fate = "does not start on it" if new.server is Server.POSTGRES else "may reject or convert it"
+    text = f"has the data of {old} in {mount.place}, and {new} {fate}"
+    references = [parse_reference(image) for image in old_images]
+    was_moved = any(old.tag == parse_reference(service.image).tag for old in references)
+    tags = [f"{old.name}:{old.tag}" for old in references if old.tag and not was_moved]
+    back = f"Keep the image {tags[0]}" if tags else f"Use an image of {old}"
+    remedy = f"{back}. To change the version, copy the data into a second server: {RECIPE}."
+    if new.server is not Server.POSTGRES:
+        remedy += f" For an upgrade in place, back up and add -e skip_checks={RULE}."
+    return service_finding(RULE, service, text, remedy)
