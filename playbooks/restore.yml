@@ -94,4 +94,3 @@
   ansible.builtin.import_playbook: site.yml
   vars:
     survey_recovers: true
-    __restores: true

@@ -90,7 +90,7 @@
         - name: Stop the services and exchange the data
           ansible.builtin.import_tasks: tasks/volumes_replace.yml
           vars:
-            __restores: true
+            survey_recovers: true
       always:
         - name: Remove the scratch volumes
           monsterstack.swarm._volume_restore:

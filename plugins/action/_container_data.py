@@ -23,7 +23,6 @@ SPEC: dict[str, Any] = {
     "nodes": NAMES,
     "node_changes": {"type": "dict"},
     "jobs": {"type": "bool", "default": True},
-    "copied": {"type": "dict", "default": {}},
     "mode": {"type": "str", "choices": [mode.value for mode in Mode], "default": "reject"},
 }
 
@@ -35,11 +34,7 @@ class ActionModule(ControllerAction):
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         data = ContainerData(self, task_vars)
-        tasks = [
-            task.without(args["copied"].get(task.service, ()))
-            for task in data.tasks
-            if is_selected(task, args, data.facts)
-        ]
+        tasks = [task for task in data.tasks if is_selected(task, args, data.facts)]
         changes = args["node_changes"]
         drained = [task for task in tasks if changes and _is_drained(task, changes, data.facts)]
         result = data.protect([task for task in tasks if task not in drained], Mode(args["mode"]))

@@ -38,10 +38,6 @@ options:
     description: Whether the tasks of jobs count.
     type: bool
     default: true
-  copied:
-    description: The paths that the caller has copied, by the service's short name.
-    type: dict
-    default: {}
   mode:
     description:
       - V(reject) fails for data, except for a database that may be a cache. That one is saved.

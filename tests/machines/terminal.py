@@ -2,6 +2,7 @@
 
 import os
 import pty
+import re
 import select
 import subprocess
 import sys
@@ -12,7 +13,7 @@ from tests.machines.cluster import PROJECT
 
 
 def in_terminal(folder, words, answers, seconds=600):
-    """Return the exit code and the output. Each `[y/N]` gets the next answer."""
+    """Return the exit code and the output. Each `[y/N]` or `[a/b/N]` gets the next answer."""
     variables = {k: text for k, text in os.environ.items() if not k.startswith("ANSIBLE_")}
     variables |= {"PYTHONPATH": f"{PROJECT}/cli:{PROJECT}/collections", "NO_COLOR": "1"}
     keyboard, terminal = pty.openpty()
@@ -27,7 +28,7 @@ def in_terminal(folder, words, answers, seconds=600):
                 if select.select([keyboard], [], [], 2)[0]:
                     output += os.read(keyboard, 65536)
                 # Only after a pause, because Ansible drops what was typed before it reads.
-                elif answered < output.count(b"[y/N]"):
+                elif answered < len(re.findall(rb"\[(?:\w/)+N\]", output)):
                     os.write(keyboard, f"{answers[answered]}\r".encode())
                     answered += 1
         return process.wait(30), output.decode(errors="replace")

@@ -7,6 +7,7 @@ import time
 import pytest
 
 from tests.machines import defaults
+from tests.machines.terminal import in_terminal
 
 pytestmark = pytest.mark.machines
 
@@ -63,3 +64,39 @@ def test_a_rollback_and_a_teardown_save_a_copy_that_volume_keep_brings_back(make
     site.succeed("volume", "keep", "--stack", site.stack, "--service", "web")
     assert site.files(MEDIA) == {**UPLOADS, "late.txt": "after the rollback"}
     assert site.rows(DATABASE) == ["a row"]
+
+
+def test_an_automatic_rollback_saves_what_the_new_task_wrote(make_site):
+    site = make_site(defaults.PlainSite)
+    site.add_services(web={"deploy": {"update_config": {"monitor": "10s"}}})
+    site.set_up()
+    site.succeed("deploy")
+    upload = "import threading; threading.Timer(5, Path('/srv/a.txt').write_text, ['a']).start()"
+    site.edit("server.py", "HERE = ", f"{upload}\nHERE = ")
+    site.write("status.txt", "500")
+    site.commit("Break the site")
+    run = site.run("deploy")
+    assert (run.code, site.status()) == (2, 200), run.output
+    (copy,) = run.result["saved_copies"]
+    assert site.node.run(f"cat {copy['folder']}/srv/a.txt").strip() == "a"
+
+
+def test_a_terminal_offers_to_keep_the_files_or_to_mark_them(make_site):
+    site = make_site(defaults.PlainSite)
+    site.set_up()
+    site.succeed("deploy")
+    fill(site)
+    site.write("page.txt", "two")
+    site.commit("Edit the page")
+    code, output = in_terminal(site.folder, ["deploy"], ["k"], 200)
+    assert (code, "repeat this command" in output) == (2, True), output
+    assert len(site.document()["volumes"]) == 2, output
+    time.sleep(5)
+    site.upload("/app/thumbnails/a.txt", "small")
+    site.write("page.txt", "three")
+    site.commit("Keep the data")
+    code, output = in_terminal(site.folder, ["deploy"], ["d"], 200)
+    assert (code, site.page()) == (0, "three"), output
+    labels = site.document()["services"]["web"]["labels"]
+    assert labels == {"monsterstack.swarm.disposable": "/app/thumbnails"}
+    assert (site.files(MEDIA), site.rows(DATABASE)) == (UPLOADS, ["a row"])

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
@@ -22,6 +23,7 @@ from ..volumes.container_data import (
     problem,
     remedy,
 )
+from ..volumes.container_walk import SYSTEM
 from ..volumes.container_writes import STACK
 from . import runner
 
@@ -55,6 +57,13 @@ class Task:
     def without(self, paths: Sequence[str]) -> Task:
         """Return the task without the data at or below these paths or patterns."""
         return Task(self.node, self.writes.without(paths), (*self.excused, *paths))
+
+    def without_copied(self, paths: Sequence[str]) -> Task:
+        """Return the task without these paths, which name the files of a folder with code."""
+        parents = {posixpath.dirname(path) for path in paths}
+        written = self.writes.written
+        kept = tuple(one for one in written if not (one.among_sources and one.path in parents))
+        return replace(self, writes=replace(self.writes, written=kept)).without(paths)
 
 
 @dataclass(frozen=True)
@@ -101,7 +110,7 @@ def running_tasks(services: Iterable[Api], tasks: Iterable[Api], nodes: Iterable
         for task in tasks
         if (spec := specs.get(task["ServiceID"]))
         and task.get("NodeID") in ready
-        and task["DesiredState"] == task["Status"]["State"] == "running"
+        and task["DesiredState"] == task.get("Status", {}).get("State") == "running"
     ]
 
 
@@ -207,8 +216,11 @@ def paths_by_service(found: Iterable[Loss]) -> dict[tuple[str, str], list[str]]:
     """Return the values for the label DISPOSABLE, by stack and service."""
     paths: dict[tuple[str, str], set[str]] = {}
     for loss in found:
+        written = loss.written
+        # A file's folder will get more of them, unless it belongs to the image or to the system.
+        is_alone = written.database or written.among_sources or SYSTEM.fullmatch(written.folder)
         # A comma separates the label's paths, and `?` matches any character.
-        pattern = loss.written.path.replace(",", "?")
+        pattern = (written.path if is_alone else written.folder).replace(",", "?")
         paths.setdefault((loss.task.stack, loss.task.service), set()).add(pattern)
     return {service: sorted(patterns) for service, patterns in paths.items()}
 

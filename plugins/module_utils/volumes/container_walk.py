@@ -33,6 +33,8 @@ MOST_ENTRIES, MOST_FOLDERS = 250_000, 20_000
 LEAST_STEPS = 500
 # So many files of each folder are read before the rest of any folder.
 FIRST_FILES = 16
+# So many files among the image's are named one by one, so that a label need not cover their folder.
+MOST_NAMED = 8
 
 # Nothing below these folders is read.
 CACHES = re.compile(
@@ -61,7 +63,7 @@ class _Tally:
 
     seconds: dict[int, list[int]] = field(default_factory=dict)
     assets: set[int] = field(default_factory=set)
-    newest: tuple[int, str] = (-1, "")
+    newest: list[tuple[int, str, int]] = field(default_factory=list)  # a heap: second, name, size
 
     def after(self, end: float) -> tuple[int, int]:
         """Return the files and bytes from after a start that ended at this second."""
@@ -222,8 +224,8 @@ class Walk:
         count = tally.seconds.setdefault(second, [0, 0])
         count[0] += 1
         count[1] += size
-        if second > tally.newest[0]:
-            tally.newest = second, name
+        add = heapq.heappush if len(tally.newest) < MOST_NAMED else heapq.heappushpop
+        add(tally.newest, (second, name, size))
         if second <= START_SECONDS and name.endswith(ASSETS):
             tally.assets.add(second)
 
@@ -306,10 +308,15 @@ def findings(walk: Walk, certain: float, probable: float, is_cache: bool) -> lis
         built = _asset_build(members.values())
         late = {name: tally.after(max(end, built)) for name, tally in members.items()}
         files, size = map(sum, zip(*late.values()))
-        path = folder
-        if files == 1 and late.get(folder.rstrip("/"), (0, 0))[0]:
-            path = posixpath.join(folder, members[folder.rstrip("/")].newest[1])
-        found += [walk.written(path, folder, files, size)] if files else []
+        if not files:
+            continue
+        summary, own = walk.written(folder, folder, files, size), folder.rstrip("/")
+        are_direct = late.get(own, (0, 0))[0] == files
+        if are_direct and files <= (MOST_NAMED if summary.among_sources else 1):
+            newest = heapq.nlargest(files, members[own].newest)
+            found += [walk.written(f"{own}/{name}", folder, 1, size) for _at, name, size in newest]
+        else:
+            found.append(summary)
     return found
 
 

@@ -23,7 +23,7 @@ from .context import Context
 
 TO_KEEP = "to_keep"  # the key of a task's result: the services for _container_keep
 KEEP, DISPOSE = ("k", "keep"), ("d", "disposable")
-QUESTION = "Keep it in a volume (k), or mark it as disposable and delete it (d)? Enter cancels."
+QUESTION = "Keep it in a volume (k), or mark it as disposable and delete it (d)? [k/d/N]"
 
 
 def protect_or_ask(

@@ -32,7 +32,6 @@ from .skip_checks import RECOVERS, skip_checks
 
 RESULT = "container_data"  # the key of a task's result, and of result.json
 TO_SAVE = "to_save"  # the key of a task's result: each `node` with `tasks` for _container_save
-RESTORES = "__restores"  # restore.yml and volume_restore.yml set this variable
 COPIED = "stack_copied_paths"
 
 
@@ -83,7 +82,7 @@ class ContainerData:
             if replaced_tasks.by_release(task.service, task.writes.task, compared, running, nodes):
                 new = services.get(task.service)
                 paths = checks.declared([new.labels, new.labels_inside] if new else [])
-                found.append(task.without([*paths, *copied.get(task.service, ())]))
+                found.append(task.without(paths).without_copied(copied.get(task.service, ())))
         return found
 
     def use_rules(self, stack: str, wishes: Mapping[str, Any]) -> None:
@@ -148,7 +147,7 @@ class ContainerData:
 
     @property
     def _recovers(self) -> bool:
-        return flag(self._variables, RECOVERS) or flag(self._variables, RESTORES)
+        return flag(self._variables, RECOVERS)
 
     @cached_property
     def _skipped(self) -> list[str]:

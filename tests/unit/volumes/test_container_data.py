@@ -187,6 +187,25 @@ def test_only_a_rules_name_lets_a_command_delete_the_data(run, rules, variables,
     assert [str(one.level) for one in data.diagnose()] == levels
 
 
+def test_copied_files_among_the_sources_excuse_their_folder_and_nothing_below_it(run):
+    known = facts([Written("/app", "/app", 20, 900, among_sources=True), UPLOADS])
+    copied = {"web": ["/app/1.csv"]}
+    assert run.released(comparison(), known=known, stack_copied_paths=copied) == ["/app/media"]
+
+
+@pytest.mark.parametrize(
+    ("written", "label"),
+    [
+        (Written("/app/thumbs/a.png", "/app/thumbs", 1, 9), "/app/thumbs"),
+        (Written("/app/a,b.csv", "/app", 1, 9, among_sources=True), "/app/a?b.csv"),
+        (Written("/root/notes", "/root", 1, 9), "/root/notes"),
+    ],
+)
+def test_the_advised_label_covers_a_files_own_folder(run, written, label):
+    data = run.data(facts([written]))
+    assert checks.paths_by_service(data.blocking(data.tasks)) == {("shop", "web"): [label]}
+
+
 def test_a_rejection_ends_with_one_command(run):
     data = run.data()
     lines = data.protect(data.tasks)["lines"]
@@ -348,7 +367,7 @@ COMMANDS = [
     ("playbooks/tasks/volumes_replace.yml", {"__plan": {"stop": ["shop_web"]}}, "error"),
     (
         "playbooks/tasks/volumes_replace.yml",
-        {"__plan": {"stop": ["shop_web"]}, "__restores": True},
+        {"__plan": {"stop": ["shop_web"]}, "survey_recovers": True},
         "saved",
     ),
     ("roles/archive/tasks/make.yml", {"archive_plan": {"copied_from": "w1"}}, "error"),

@@ -262,6 +262,16 @@ def test_the_reported_folder_is_the_highest_without_image_files(
     assert (found.files, found.size) == (30, 300)
 
 
+@pytest.mark.parametrize(
+    ("count", "found"), [(2, {"/app/0.csv": 1, "/app/1.csv": 1}), (9, {"/app": 9})]
+)
+def test_a_few_files_among_the_sources_are_named_one_by_one(web, count, found):
+    web.write("/app/settings.ini", 1)
+    for number in range(count):
+        web.write(f"/app/{number}.csv", LATER)
+    assert web.found() == found
+
+
 @pytest.mark.parametrize("on_service", [False, True])
 def test_the_label_marks_paths_as_disposable(web, on_service):
     label = {DISPOSABLE: "/app/thumbs/, /app/*.db"}
