@@ -323,7 +323,6 @@ plugin_routing:
     model.go_templates: {redirect: monsterstack.swarm.stackfile.go_templates}
     model.includes: {redirect: monsterstack.swarm.dialect.includes}
     model.interpolation: {redirect: monsterstack.swarm.stackfile.interpolation}
-    model.loopback: {redirect: monsterstack.swarm.stackfile.loopback}
     model.merging: {redirect: monsterstack.swarm.stackfile.merging}
     model.mounts: {redirect: monsterstack.swarm.stackfile.mounts}
     model.objects: {redirect: monsterstack.swarm.stackfile.objects}
@@ -726,8 +725,6 @@ import_redirection:
     redirect: ansible_collections.monsterstack.swarm.plugins.module_utils.dialect.includes
   ansible_collections.monsterstack.swarm.plugins.module_utils.model.interpolation:
     redirect: ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.interpolation
-  ansible_collections.monsterstack.swarm.plugins.module_utils.model.loopback:
-    redirect: ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.loopback
   ansible_collections.monsterstack.swarm.plugins.module_utils.model.merging:
     redirect: ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.merging
   ansible_collections.monsterstack.swarm.plugins.module_utils.model.mounts:

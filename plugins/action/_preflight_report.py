@@ -15,8 +15,7 @@ from ..module_utils.diagnostics import newer_images
 from ..module_utils.diagnostics.from_preflight import PLAN
 from ..module_utils.images import build_contexts
 from ..module_utils.images.resolution import changed_sources
-from ..module_utils.lint import waiting
-from ..module_utils.lint.ports import exposed_ports
+from ..module_utils.lint import public_ports, waiting
 from ..module_utils.model import bundled
 from ..module_utils.model.check_names import named
 from ..module_utils.model.findings import Finding, Level, error, warning
@@ -24,7 +23,7 @@ from ..module_utils.model.registries import check_own_registry
 from ..module_utils.nodes.plan import make_plan
 from ..module_utils.nodes.plan_types import Wishes, inventory_hosts
 from ..module_utils.results import notifications
-from ..module_utils.stackfile import loopback
+from ..module_utils.stackfile import private_ports
 from ..plugin_utils import _compat
 from ..plugin_utils.images import controller_secrets
 from ..plugin_utils.preflight.context import Context
@@ -143,7 +142,8 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
         if stack not in stacks:
             return
         running = stacks[stack]["services"]
-        self._findings += exposed_ports(loopback.find(context.draft, running))
+        ports = private_ports.find(context.draft, running)
+        self._findings += public_ports.check_exposed(context.draft, ports, public_ports.EXPOSED)
         images = {name: service["image"] for name, service in running.items()}
         if not context.run.loads:  # an archive's images come from no registry
             self._images += newer_images.kept(inputs, images, facts)

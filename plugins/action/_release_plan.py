@@ -32,6 +32,7 @@ from ..module_utils.release.plan import (
 )
 from ..module_utils.stackfile import objects
 from ..module_utils.stackfile.compose_values import ComposeError
+from ..module_utils.stackfile.private_ports import declaring_text
 from ..plugin_utils.edge.secrets import with_host_names
 from ..plugin_utils.output import lint_report, printing
 from ..plugin_utils.output.advice import as_typed
@@ -76,7 +77,7 @@ class ActionModule(StackAction):
         config = self._inputs.config
         running = self._inputs.value("running")
         request = self._request(Purpose.EVALUATE if step == "render" else Purpose(step), running)
-        text = "" if config.recorded else self._render(request)
+        text = "" if config.recorded else declaring_text(self._render(request), config.public_ports)
         if step == "render":
             return {"changed": False, "text": text, "_ansible_no_log": True}
         if request.purpose is Purpose.EVALUATE:

@@ -5,20 +5,20 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..model.findings import Finding
 from ..model.references import image_name
 from ..stackfile import compose
 from ..stackfile.compose_values import ComposeError
+from ..stackfile.exposure import Exposure
 from ..stackfile.routes import in_edge
 from ..stackfile.schema import as_list, as_mapping, networks_of
 from .keys import OF_NETWORKS, drop
 from .service import DIFFERS, DROPPED, UNSUPPORTED, Draft, is_on, items, names_host, remark, section
 
 HOST = "host-network"
-DATABASE_PORTS = (1433, 3306, 5432, 6379, 9200, 11211, 27017)
 # Mail and DNS servers trust private addresses, which all clients have behind the routing mesh.
 TRUSTING_PORTS = (25, 53)
 # By default docker0 and docker_gwbridge have these subnets on every node.
@@ -88,24 +88,15 @@ def _port(entry: Any) -> Any:
     return f"{address}:{published}:{port.get('target')}/{port.get('protocol') or 'tcp'}"
 
 
-def report_ports(
-    draft: Draft, drafts: Mapping[str, Draft], edge_only: Collection[tuple[str, str]]
-) -> None:
+def report_ports(draft: Draft, drafts: Mapping[str, Draft], exposure: Exposure) -> None:
     """Name what differs about a service's ports. Raises ComposeError."""
     service = draft.parsed()
-    published = [
-        port
-        for port in service.ports
-        if port.protocol != "tcp" or (draft.name, str(port.target)) not in edge_only
-    ]
+    published = [port for port in service.ports if not exposure.reason(port)]
     meshed = {port.target for port in published if port.mode == "ingress"}
     if meshed and meshed.isdisjoint(TRUSTING_PORTS):  # the lint rejects those
         remedy = "If it needs their own, use a route, or publish with `mode: host`."
         draft.report(DIFFERS, "clients of its published ports all have a private address", remedy)
-    for target in sorted({port.target for port in service.ports} & set(DATABASE_PORTS)):
-        text = f"publishes the database port {target} on every address of the nodes"
-        draft.report("port-database", text, "Take it out of `ports`: services reach it without.")
-    for other in drafts.values() if service.loopback_ports else ():
+    for other in drafts.values() if service.withheld_ports else ():
         if HOST in networks_of(other.body.get("networks")):
             text = f"{other.name} is in the host's network, and cannot reach its localhost ports"
             draft.report(DROPPED, text, "Put both into one network, or use a route.")

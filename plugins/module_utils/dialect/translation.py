@@ -17,6 +17,8 @@ from ..stackfile.compose_values import ComposeError
 from ..stackfile.conversion import StackFile
 from ..stackfile.definition_data import Definition
 from ..stackfile.dialect import Notes, notes_of, with_notes
+from ..stackfile.exposure import Exposure
+from ..stackfile.private_ports import declared_ports
 from ..stackfile.schema import as_list, as_mapping, source_of
 from ..stackfile.start_order import Condition
 from ..stackfile.values import profiles_of
@@ -39,7 +41,7 @@ class Settings:
     profiles: Collection[str] = ()
     routes: Mapping[str, int] = field(default_factory=dict)
     jobs: Collection[str] = ()
-    edge_only: Collection[tuple[str, str]] = ()  # each service and port that a route unpublishes
+    public_ports: Mapping[str, Any] = field(default_factory=dict)
     volumes: Collection[str] = ()  # those that definition.yml names
 
     @classmethod
@@ -51,15 +53,10 @@ class Settings:
             for route in map(as_mapping, reversed(definition.routes))
             if str(route.get("port")).isdecimal() and not route.get("redirect")
         }
-        edge_only = [
-            (str(route.get("service")), str(route.get("port")))
-            for route in map(as_mapping, definition.routes)
-            if str(route.get("edge_only")).lower() == "true"
-        ]
         backed_up = (str(as_mapping(entry).get("name")) for entry in definition.backup)
         volumes = [*definition.volumes, *backed_up]
         names = [str(name) for name in profiles]
-        return cls(values, names, routes, definition.jobs, edge_only, volumes)
+        return cls(values, names, routes, definition.jobs, definition.public_ports, volumes)
 
 
 @dataclass
@@ -180,7 +177,14 @@ class _Services:
     def linked(self, draft: Draft) -> None:
         mounts.share_volumes(draft, self.drafts)
         networks.translate_names(draft, self.drafts)
-        networks.report_ports(draft, self.drafts, self.settings.edge_only)
+        exposure = Exposure(
+            draft.name,
+            str(draft.body.get("image") or ""),
+            declared_ports(self.settings.public_ports, draft.name),
+            is_in_site=bool(self.settings.routes),
+            routed=[self.settings.routes.get(draft.name, 0)],
+        )
+        networks.report_ports(draft, self.drafts, exposure)
 
     def running(self, draft: Draft) -> None:
         if draft.notes.is_job:

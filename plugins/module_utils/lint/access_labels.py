@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
-from ..model.findings import Finding, error, warning
+from ..model.findings import Finding, Level, error
 from ..model.run import names_in
 from ..stackfile import route_labels
 from ..stackfile.compose import Compose, Service
@@ -87,7 +87,7 @@ def check(compose: Compose, service: Service, is_reported: bool) -> Iterator[Fin
             names = ", ".join(sorted(inside)[:MOST_NAMED]) + more
             text = f"Traefik does not read the labels of its containers: {names}"
             remedy = REPLACED if is_routed else "Use a route in definition.yml, or `deploy.labels`."
-            yield warning(where, text, remedy, UNUSED)
+            yield Finding(Level.NOTICE, where, text, remedy, UNUSED)
     if is_routed and not route_labels.are_read(one.image for one in services):
         used = {name for one in services for name in _used(_served(traefik_labels(one.labels)))}
         yield from _unused(where, _kinds(own), used, is_open)
@@ -114,10 +114,10 @@ def _unused(
         # A login service defines this kind for the routers of other stacks.
         if name not in used and kind != "forwardauth":
             text = f"no router of this stack at the edge uses its middleware {name}"
+            remedy = "Name it in a router's middlewares, or take it out."
             if kind in _GUARDS:
-                report, rule = (error, ACCESS) if is_open else (warning, UNUSED)
-                yield report(where, f"{text}, which protects nothing", PROTECT, rule)
+                text, remedy = f"{text}, which protects nothing", PROTECT
+            if kind in _GUARDS and is_open:
+                yield error(where, text, remedy, ACCESS)
             else:
-                yield warning(
-                    where, text, "Name it in a router's middlewares, or take it out.", UNUSED
-                )
+                yield Finding(Level.NOTICE, where, text, remedy, UNUSED)

@@ -27,6 +27,7 @@ from ..jobs import schedules
 from ..model import references
 from ..model.api import Api
 from ..model.codec import decode, encode
+from ..model.findings import Finding
 from ..model.run_labels import labels_of
 from ..postgres import backups as postgres_backups
 from ..records import history
@@ -47,10 +48,10 @@ from ..release import (
 )
 from ..release.comparison import Comparison
 from ..rollout import spread, timing, verdict
-from ..stackfile import compose, dialect, loopback, mounts, relay, start_order
+from ..stackfile import compose, dialect, mounts, private_ports, relay, start_order
 from ..stackfile.schedule import is_cronjob
 from ..volumes import image_volumes
-from . import data, neighbours
+from . import data, neighbours, public_ports
 from .data_facts import Release, good_files
 from .waiting import is_old_relay
 
@@ -165,7 +166,7 @@ def read(engine: Engine, params: Mapping[str, Any], docker: str = "") -> dict[st
         result |= _recorded_release(
             view, number, params.get("secret_names"), params.get("replicas")
         )
-    omitted = ["stands", "relay_nodes", "waiting", "unjudged", "recorded_routes"]
+    omitted = ["stands", "relay_nodes", "waiting", "unjudged", "recorded_routes", "port_findings"]
     if options.compose_text is not None:
         result |= encode(_compare_text(view, Tools(engine, docker)))
         omitted += VOLUME_RESULTS if options.volumes is None else ()
@@ -226,9 +227,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     given_sha256 = history.given_sha256(text, options.jobs, volume_options, options.schedule)
     given, warnings = stack_client.parse_output(*tools.stack_config(text))
     written = given = jobs.with_conditions(given, text)
-    if local := _loopback_ports(view, text):
-        given = loopback.applied(given, local)
-        warnings = loopback.remaining_warnings(warnings, local)
+    given, port_findings, port_lines = _with_private_ports(view, text, given)
     given = _with_schedules(view, _with_images(view, given, tools), tools)
     if volume_options is not None:
         given = _with_pins(view, image_volumes.carried_over(stack, given, view.running))
@@ -273,7 +272,8 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         given_sha256=given_sha256,
         compose_sha256=hashlib.sha256(text.encode()).hexdigest(),
         registries=sorted({references.registry_of(image.name) for image in images}),
-        client_warnings=warnings,
+        client_warnings=private_ports.remaining_warnings(warnings),
+        port_findings=[finding.to_json() for finding in port_findings],
         waiting=sorted({*deferral.waiting, *_old_relays(document), *unchecked}),
         touched=touched,
         data_questions=questions,
@@ -284,18 +284,24 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
             *pause_notice.lines(stack, document, entries, recorded, len(view.snapshot.nodes)),
             *isolated.lines,
             *deferral.lines(stack),
-            *loopback.plan_lines(local),
+            *port_lines,
         ],
         steps=isolated.steps + comparison.steps,
     )
 
 
-def _loopback_ports(view: _StackView, text: str) -> list[loopback.LoopbackPort]:
-    """Find the loopback ports in the text, because Docker's client drops their addresses."""
-    if view.options.restores or not loopback.MENTION.search(text):
-        return []
+def _with_private_ports(
+    view: _StackView, text: str, given: dict[str, Any]
+) -> tuple[dict[str, Any], list[Finding], list[str]]:
+    """Return the file without its withheld ports, their findings, and lines for the plan."""
+    written = compose.load(text)  # Docker's client has dropped the addresses from `given`
     stack = host.summarise_services(view.snapshot.services).get(view.stack, {})
-    return loopback.find(compose.load(text), stack.get("services", {}))
+    ports = private_ports.find(written, stack.get("services", {}))
+    recorded = (current_record(view.records) or {}).get("compose") or {}
+    if view.options.restores:
+        return given, [], public_ports.rollback_lines(ports, recorded)
+    findings = public_ports.check(written, ports, recorded)
+    return private_ports.applied(given, ports), findings, public_ports.plan_lines(findings)
 
 
 def _with_images(view: _StackView, given: Api, tools: Tools) -> Api:

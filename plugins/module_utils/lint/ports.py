@@ -4,15 +4,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import replace
 from itertools import combinations
 
-from ..model.findings import Finding, Level, error
+from ..model.findings import Finding, Level
 from ..stackfile.compose import Compose, Service
-from ..stackfile.loopback import LoopbackPort
 from ..stackfile.route_claims import DOES, claims, owner_of
-from ..stackfile.route_labels import guarded_ports, misread, rules_of
+from ..stackfile.route_labels import misread, rules_of
 from ..stackfile.routes import EDGE, in_edge
 from .facts import Swarm, eligible_nodes, service_finding
 
@@ -23,32 +22,6 @@ EDGE_PORTS = ((80, "tcp"), (443, "tcp"))
 BEHIND_EDGE = (
     "Give the service a route with `edge_only: true` in definition.yml, or use another port."
 )
-PORT_ADDRESS_REMEDY = (
-    "If only other services need the port, remove it from `ports`: they reach it anyway. With "
-    "docker_engine_firewall: true, docker_engine_published_from sets who may reach published "
-    "ports."
-)
-
-
-def check_port_addresses(service: Service) -> Iterator[Finding]:
-    for port in service.loopback_ports:
-        local = LoopbackPort(service.name, port)
-        yield service_finding("port-loopback", service, local.problem, local.remedy, local.entry)
-    for port in service.ports:
-        if port.published and port.address not in ("", "0.0.0.0", "::"):
-            text = f"publishes {port.published} for {port.address}, and Swarm on every address"
-            yield service_finding(
-                "port-address", service, text, PORT_ADDRESS_REMEDY, port.published
-            )
-
-
-def exposed_ports(found: Sequence[LoopbackPort]) -> list[Finding]:
-    """Return the doctor's errors for the ports that are still open."""
-    return [
-        error(f"service {item.service}", item.problem, item.remedy, "port-exposed")
-        for item in found
-        if item.is_open
-    ]
 
 
 def check_port_conflicts(service: Service, swarm: Swarm) -> Iterator[Finding]:
@@ -76,11 +49,6 @@ def check_port_conflicts(service: Service, swarm: Swarm) -> Iterator[Finding]:
 
 
 def check_routes(service: Service, compose: Compose) -> Iterator[Finding]:
-    guarded = guarded_ports(service.labels)
-    for port in service.ports:
-        if port.published and port.target in guarded:
-            text = f"port {port.published} of the nodes bypasses the access rules of its route"
-            yield service_finding("route-open", service, text, "Take it out of `ports`.")
     if not in_edge(compose.networks) & set(service.networks):
         return
     for text, remedy in misread(service.labels):

@@ -20,11 +20,11 @@ from ..model.lint_rules import RULES, excused, is_guess, raised
 from ..model.placement import read_constraints
 from ..model.text import did_you_mean
 from ..release import volumes
-from ..stackfile import loopback
+from ..stackfile import private_ports
 from ..stackfile.compose import Compose, parse
 from ..stackfile.database_folders import holds_database
 from ..volumes import image_volumes
-from . import data, new_risks
+from . import data, new_risks, public_ports
 from .capacity import check_room, inventory_nodes
 from .data_facts import Release
 from .database_images import check_postgres_mount
@@ -36,9 +36,7 @@ from .inventory import check_ports
 from .labels import check_labels
 from .objects import check_networks, check_objects
 from .ports import (
-    PORT_ADDRESS_REMEDY,
     check_host_ports,
-    check_port_addresses,
     check_port_conflicts,
     check_routes,
     same_host_ports,
@@ -84,8 +82,6 @@ SPEC: dict[str, Any] = {
     "fail": {"type": "bool", "default": True},
     "force": {"type": "bool", "default": False},
 }
-# The start of the client's warning when it drops the address of a published port.
-NO_ADDRESS = "ignoring IP-address"
 
 
 def planned(hosts: Sequence[InventoryHost], pins: Mapping[str, Sequence[str]]) -> Swarm:
@@ -133,7 +129,8 @@ def planned_findings(
         parse(planned_document(stack, document, swarm, wishes, jobs)), swarm
     )
     release = Release(stack, parsed, set(parsed.services), cluster)
-    return with_data(release, replace(swarm, free=cluster.nodes), wishes)[0]
+    findings = with_data(release, replace(swarm, free=cluster.nodes), wishes)[0]
+    return [*findings, *public_ports.check_withheld(document, private_ports.find(document, {}))]
 
 
 def planned_document(
@@ -148,7 +145,7 @@ def planned_document(
     Raises ComposeError.
     """
     parse(document)  # first: it names a file that has no services
-    document = loopback.applied(document, loopback.find(document, {}))
+    document = private_ports.applied(document, private_ports.find(document, {}))
     prepared = volumes.prepared(stack, image_volumes.added(document, jobs), wishes)
     return volumes.pinned(stack, prepared, _planned_cluster(swarm))
 
@@ -163,7 +160,6 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
     findings = check_ports(compose, [], swarm.ssh_ports)
     for service in compose.services.values():
         findings += check_image(service, swarm)
-        findings += check_port_addresses(service)
         findings += check_ignored_options(service)
         findings += check_mesh(service)
         findings += check_health_command(service)
@@ -197,10 +193,7 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
         has_workers = any(node.role == "worker" for node in swarm.free)
         findings += check_room(compose, swarm.free, has_workers)
     for text in swarm.said:
-        rule, remedy = (
-            ("port-address", PORT_ADDRESS_REMEDY) if text.startswith(NO_ADDRESS) else ("client", "")
-        )
-        findings.append(Finding(RULES[rule].level, "stack file", text, remedy, rule))
+        findings.append(Finding(RULES["client"].level, "stack file", text, "", "client"))
     return _sorted(relevant(findings, compose))
 
 

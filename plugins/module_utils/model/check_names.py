@@ -58,7 +58,7 @@ CHECKS: dict[str, Check] = {
             "engine-version": "a new node whose engine has a known bug that breaks the cluster",
             "address-pool": "a pool for overlay networks that is invalid or overlaps a host's",
             "postgres-nodes": "no member of PostgreSQL, too many, or labels that end its quorum",
-            "port-exposed": "a port for 127.0.0.1 that is open to the network; only in the doctor",
+            "port-exposed": "a private port that is open to the network; only in the doctor",
             "older-checkout": "a run from an older checkout that would end or weaken a protection",
             "stale-clone": "a release from a clone that lacks the running release's commit",
             "pin-label": "`node_labels` that contradict the node on which pinned data is",

@@ -126,13 +126,12 @@ RULES: dict[str, Rule] = {
     # Ports
     "port-reserved": _barrier("a published port that is invalid, or that SSH or Swarm needs"),
     "port-taken": _error("a published port that another service, a container or a program has"),
-    "port-address": _warning("a port bound to one address: Swarm opens it on all"),
-    "port-loopback": _notice(
-        "a port for 127.0.0.1 or ::1, which is not published; an error if a smoke test needs it"
+    "port-withheld": _notice(
+        "a [private port](stacks.md#ports), which is not published; an error if a smoke test needs "
+        "it"
     ),
-    "port-database": _warning("with `dialect: compose`, a published port of a common database"),
-    "port-console": _guess(
-        "with `dialect: compose`, a published port of an admin console or a debugger"
+    "port-undeclared": _guard(
+        "a private port that a running service publishes, or a closed port that would open"
     ),
     "port-host-full": _error("more tasks with a port in mode `host` than nodes for them"),
     "port-mesh": _guard("port 25 or 53 newly behind the routing mesh, which hides the clients"),
@@ -143,9 +142,6 @@ RULES: dict[str, Rule] = {
     ),
     # Routes
     "route-twice": _barrier("a router, or a name with a path, that two services have for Traefik"),
-    "route-open": _warning(
-        "a published port that bypasses the password or the networks of a service's route"
-    ),
     "route-access": _guard("a login or an allow list in Traefik labels that have no effect"),
     "route-unread": _warning(
         "labels for Traefik that the `edge` does not read as they are meant, in its network"

@@ -12,6 +12,7 @@ from ..model.text import did_you_mean
 from ..stackfile import compose, mounts
 from ..stackfile.definition import FILE, VARIABLE
 from ..stackfile.definition_data import Definition
+from ..stackfile.private_ports import declared_ports
 
 
 def unknown_names(
@@ -30,6 +31,17 @@ def unknown_settings(definition: Definition) -> Iterator[Finding]:
             yield from _unknown(f"settings.{name}", value, ["replicas"], "the setting")
         else:
             yield from _unknown("settings", [name], ["port"], "the setting")
+
+
+def unknown_ports(definition: Definition, document: Mapping[str, Any]) -> Iterator[Finding]:
+    """Report the entries of `public_ports` that open nothing. Raises ComposeError."""
+    for name, service in compose.parse(document).services.items():
+        targets = {port.target for port in (*service.ports, *service.withheld_ports)}
+        if missing := (declared_ports(definition.public_ports, name) or set()) - targets:
+            text = f"`ports` of {name} has no entry for port {min(missing)} of its containers"
+            remedy = "Add one, also to an override file that replaces the list, or drop this one."
+            where = f"{FILE}: {VARIABLE}.public_ports"
+            yield warning(where, text, remedy, "definition-unknown")
 
 
 def unknown_volumes(

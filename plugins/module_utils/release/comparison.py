@@ -49,6 +49,7 @@ class Comparison:
     data_questions: list[dict[str, Any]] = field(default_factory=list)
     obstacles: dict[str, Any] = field(default_factory=dict)
     rejections: list[str] = field(default_factory=list)
+    port_findings: list[dict[str, str]] = field(default_factory=list)  # the lint reports them
 
     # The rollout.
     steps: list[dict[str, Any]] = field(default_factory=list)

@@ -47,6 +47,7 @@ class StackConfig:
     databases: dict[str, Any] = field(default_factory=dict)
     data_folders: dict[str, str] = field(default_factory=dict)  # local paths by volume
     compose_paths: list[str] = field(default_factory=list)  # the plain stack files
+    public_ports: dict[str, Any] = field(default_factory=dict)
     is_preview: bool = False  # a further instance of another stack
     recorded: int = 0
     values_only: Places | None = None  # the running release changes only in these places

@@ -411,6 +411,7 @@ def services_mentioned(definition: Definition) -> dict[str, list[str]]:
     folders = definition.config_folders
     return {
         "links": [str(link["service"]) for link in definition.links],
+        "public_ports": [str(name) for name in definition.public_ports],
         "config_folders": [str(name) for folder in folders for name in folder["services"]],
     }
 

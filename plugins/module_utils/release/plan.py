@@ -58,7 +58,8 @@ class Inspect:
 
     @classmethod
     def of(cls, request: ReleaseRequest, comparison: Comparison) -> Inspect:
-        is_wanted = comparison.deploy_needed or request.lint
+        has_open_port = any(finding["level"] == "error" for finding in comparison.port_findings)
+        is_wanted = comparison.deploy_needed or request.lint or has_open_port
         if request.purpose is Purpose.EVALUATE or not is_wanted or _rejections(request, comparison):
             return cls()
         nodes = request.config.nodes
@@ -312,7 +313,7 @@ def lint_options(request: ReleaseRequest, comparison: Comparison) -> dict[str, A
         "strict": config.lint_rules.get("strict", False),
         **({"errors": config.error_rules} if config.error_rules else {}),
         "ignore": config.lint_rules.get("ignore") or {},
-        "remarks": config.lint_remarks,
+        "remarks": [*config.lint_remarks, *comparison.port_findings],
         "client_warnings": comparison.client_warnings,
         "to_come": objects + config.networks,
         "replaced": comparison.obstacles.get("networks", []),

@@ -100,7 +100,7 @@ def _stays_open(port: Any, labels: Mapping[str, str]) -> bool:
     else:
         numbers, _slash, protocol = str(port).partition("/")
         target = numbers.rpartition(":")[2]
-    return (protocol or "tcp") != "tcp" or f"{EDGE_ONLY}{target}" not in labels
+    return (protocol or "tcp") != "tcp" or labels.get(f"{EDGE_ONLY}{target}") != "true"
 
 
 def _wrong_network(

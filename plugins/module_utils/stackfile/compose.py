@@ -32,7 +32,7 @@ RESTARTS = ("no", "always", "on-failure", "unless-stopped")
 # Images that start a server unless the file gives them a command.
 SERVERS = ("mariadb", "memcached", "mongo", "mysql", "nginx", "postgres", "rabbitmq", "redis")
 MOST_REPLICAS = 9999  # per service; scale.yml has the same limit
-# This top-level key of a release's file lists the ports that loopback.py took out, by service.
+# This top-level key of a release's file lists the ports that private_ports.py took out, by service.
 WITHHELD = "x-monsterstack-loopback"
 # This one names the variables without quotes whose text Docker would change, by service.
 TYPED = "x-monsterstack-typed"
@@ -50,6 +50,17 @@ class Port:
     protocol: str = "tcp"
     mode: str = "ingress"
     address: str = ""
+
+    @property
+    def entry(self) -> str:
+        """The port in the short syntax, which has no mode."""
+        address = f"[{self.address}]" if ":" in self.address else self.address
+        text = f"{address}:{self.published or ''}:{self.target}/{self.protocol}"
+        return text.lstrip(":")
+
+    @property
+    def is_bound(self) -> bool:
+        return self.address not in ("", "0.0.0.0", "::")
 
     @property
     def is_loopback(self) -> bool:
@@ -119,7 +130,7 @@ class Service:
     preferences: tuple[str, ...] = ()
     max_replicas_per_node: int = 0
     ports: tuple[Port, ...] = ()
-    loopback_ports: tuple[Port, ...] = ()  # these are not published, and not among `ports`
+    withheld_ports: tuple[Port, ...] = ()  # those under WITHHELD, and those for 127.0.0.1
     secrets: tuple[str, ...] = ()
     configs: tuple[str, ...] = ()
     networks: tuple[str, ...] = ()
@@ -288,8 +299,9 @@ def _service(name: str, given: Any, withheld: Any) -> Service:
     # Docker's client would report this only after it has changed the earlier services.
     if replicas is not None and mode.startswith("global"):
         raise ComposeError(f"{where}: with mode {mode} it runs on every node; take replicas out.")
-    entries = (*_items(body.get("ports"), f"{where}, ports"), *_items(withheld, WITHHELD))
+    entries = _items(body.get("ports"), f"{where}, ports")
     ports = [port for item in entries for port in ports_of(item, where)]
+    closed = [port for item in _items(withheld, WITHHELD) for port in ports_of(item, where)]
     hosts = (body.get("hostname"), *_items(body.get("extra_hosts"), f"{where}, extra_hosts"))
     return Service(
         name=name,
@@ -312,7 +324,7 @@ def _service(name: str, given: Any, withheld: Any) -> Service:
             placement.get("max_replicas_per_node") or 0, f"{where}, max_replicas_per_node"
         ),
         ports=tuple(port for port in ports if not port.is_loopback),
-        loopback_ports=tuple(port for port in ports if port.is_loopback),
+        withheld_ports=(*closed, *(port for port in ports if port.is_loopback)),
         secrets=_sources(body.get("secrets"), f"{where}, secrets"),
         configs=_sources(body.get("configs"), f"{where}, configs"),
         networks=tuple(
@@ -363,7 +375,7 @@ def is_server(service: Service, document: Mapping[str, Any]) -> bool:
     """Return whether a service is a server, which must restart even after exit code 0."""
     return bool(
         service.ports
-        or service.loopback_ports
+        or service.withheld_ports
         or (service.healthcheck and service.healthcheck.test and not service.healthcheck.disabled)
         or any(label.startswith("traefik.http.") for label in service.labels)
         or (image_name(service.image) in SERVERS and not service.command)

@@ -36,6 +36,13 @@ def _is_pattern(text: str) -> bool:
     return True
 
 
+def _is_port_range(value: object) -> bool:
+    ends = str(value).split("-", 1)
+    if not all(end.isdecimal() for end in ends):
+        return False
+    return 0 < int(ends[0]) <= int(ends[-1]) <= 65535
+
+
 @dataclass(frozen=True)
 class Key:
     """The schema of one key's value.
@@ -341,7 +348,7 @@ SCHEMA = Key(
                     "edge_only": Key(
                         "truth",
                         "whether the service stops publishing `port` on the nodes when the edge is "
-                        "in the list of stacks",
+                        "in the list of stacks (default: with `dialect: compose`)",
                     ),
                     "check": Key(
                         "truth",
@@ -388,6 +395,15 @@ SCHEMA = Key(
                         each=Key("text", like="a line as `htpasswd -nbB` prints it", fits=is_login),
                     ),
                 },
+            ),
+        ),
+        "public_ports": Key(
+            "dictionary",
+            "by service, the ports of its containers that [may be published](stacks.md#ports)",
+            recheck=True,
+            each=Key(
+                "list",
+                each=Key("value", like="a port, or a range as 5000-5010", fits=_is_port_range),
             ),
         ),
         "links": Key(

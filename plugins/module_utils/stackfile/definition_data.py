@@ -22,7 +22,7 @@ ENV_KEYS = ("files", "dialect")
 # The lookup plain_stack evaluates only the keys that change the stack file.
 STACK_FILE_KEYS = (*ENV_KEYS, "profiles", "tag_variable", "config_folders", "databases")
 # With `dialect: compose`, these keys change the stack file too.
-COMPOSE_KEYS = ("routes", "before", "schedule", "backup", "volumes", "lint")
+COMPOSE_KEYS = ("routes", "before", "schedule", "backup", "volumes", "lint", "public_ports")
 # Only the names under these keys are read, because evaluating a value may create a secret.
 SECRET_KEYS = ("secrets", "derived_secrets")
 # `init` writes this override file for a Compose application, and lists it under `files`.
@@ -48,6 +48,7 @@ class CarriedKeys:
     print_url: bool = False
     schedule: dict[str, Any] = field(default_factory=dict)
     databases: dict[str, Any] = field(default_factory=dict)
+    public_ports: dict[str, Any] = field(default_factory=dict)
 
     @classmethod
     def of(cls: type[T], written: Mapping[str, object]) -> T:

@@ -130,7 +130,19 @@ def labels_of(stack: str, routes: Iterable[Mapping[str, Any]]) -> dict[str, dict
         labels |= _route(name, route)
         if _true(route.get("edge_only")):
             labels[f"{EDGE_ONLY}{route['port']}"] = "true"
+        elif route.get("edge_only") is not None:
+            labels.setdefault(f"{EDGE_ONLY}{route['port']}", "false")
     return {service: balanced(labels) for service, labels in result.items()}
+
+
+def edge_only_ports(labels: Mapping[str, str], setting: bool) -> set[int]:
+    """Return the ports of a service's routes whose `edge_only` has this setting."""
+    return {
+        int(port)
+        for label, value in labels.items()
+        if label.startswith(EDGE_ONLY) and is_true(value) == setting
+        if (port := label.removeprefix(EDGE_ONLY)).isdecimal()
+    }
 
 
 def _service(route: Mapping[str, Any]) -> str:

@@ -10,7 +10,6 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from ...module_utils.dialect.networks import DATABASE_PORTS
 from ...module_utils.dialect.site_variable import DOMAIN, site_variables
 from ...module_utils.model.findings import Finding, warning
 from ...module_utils.stackfile.definition_data import Definition
@@ -19,7 +18,7 @@ from ...module_utils.stackfile.routes import EDGE, full_name
 from ...module_utils.stackfile.schema import as_mapping, networks_of
 from . import data, debuggers, django, example_env, mounts, secrets, trust, wipes
 from .addresses import SITE, addresses_in, url_parts
-from .kinds import MQTT, is_console, is_database, is_private, lacks_login
+from .kinds import is_console, is_database
 from .model import Application, Service, place_in
 from .on_server import ServerApplication
 from .proxies import PROXIES, Proxy, proxies_of
@@ -27,8 +26,6 @@ from .sources import Sources, mounted_texts
 from .unset import unset_of
 
 OVERRIDE = data.OVERRIDE
-# SSH, mail, DNS, MQTT and TLS cannot go through a route, and have logins of their own.
-_FOR_CLIENTS = (22, 2222, 25, 465, 587, 110, 143, 993, 995, 53, 443, 8443, *MQTT)
 
 
 def behind(
@@ -129,27 +126,6 @@ def _proxy(application: Application, name: str, proxy: Proxy, domain: str) -> It
             yield warning(application.place(service, "labels"), text, remedy, "route-address")
 
 
-def _consoles(
-    application: Application, closed: Collection[str], front: Collection[str]
-) -> Iterator[Finding]:
-    for name, service in application.services.items():
-        for port in service.ports:
-            # The rule port-database has the databases' usual ports.
-            is_known = port.target in DATABASE_PORTS or f"{name}:{port.target}" in closed
-            if is_known or port.is_loopback:
-                continue
-            is_beside = bool(front) and name not in front
-            is_foreign = is_beside and not service.context and port.protocol == "tcp"
-            remedy = "Take it out of `ports`, and reach it with 'monsterstack forward'."
-            if is_private(service, port) or (is_beside and lacks_login(service, port)):
-                text = f"publishes its private port {port.target} to everybody, without TLS"
-                yield warning(f"service {name}", text, remedy, "port-console")
-            elif is_foreign and port.target not in _FOR_CLIENTS:
-                text = f"publishes port {port.target} without TLS, and may lack a proper login"
-                remedy += " If clients need it, give it a route."
-                yield warning(f"service {name}", text, remedy, "port-console")
-
-
 def _external_networks(application: Application, shared: Collection[str]) -> Iterator[Finding]:
     for key, body in application.document["networks"].items():
         users = [
@@ -210,8 +186,6 @@ def check(
     routed = [str(one["service"]) for one in routes]
     front = sorted(behind(application, proxies, routed))
     built = {name: Sources(top) for name in front if (top := application.services[name].context)}
-    closed = [f"{one['service']}:{one.get('port')}" for one in routes if one.get("edge_only")]
-    found += _consoles(application, closed, front)
     found += secrets.check_known(application, built)
     found += secrets.check_empty(application)
     if domain:

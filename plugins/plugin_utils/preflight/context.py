@@ -53,6 +53,7 @@ from ...module_utils.stackfile.compose import parse
 from ...module_utils.stackfile.compose_values import ComposeError
 from ...module_utils.stackfile.definition import VARIABLE, inventory_variable
 from ...module_utils.stackfile.definition_data import CarriedKeys, Definition
+from ...module_utils.stackfile.private_ports import declaring
 from ...module_utils.stackfile.relay import Edge
 from ...module_utils.stackfile.routes import EDGE
 from ..backup import rehearsal
@@ -389,7 +390,7 @@ class Context:
     @cached_property
     def draft(self) -> Any:
         """The future stack file, still without digests and the full names of secrets."""
-        document = self._rendered()
+        document = declaring(self._rendered(), self.stack.definition.public_ports)
         if names := self.stack.definition.schedule:
             with contextlib.suppress(ComposeError):  # preflight reports it, and unknown names
                 return without_replicas(document, parse(document).services.keys() & set(names))

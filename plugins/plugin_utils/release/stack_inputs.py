@@ -38,14 +38,15 @@ from ...module_utils.release.inputs import (
     stack_inputs,
     variable_tag,
 )
-from ...module_utils.stackfile import databases, loopback
+from ...module_utils.stackfile import databases, private_ports
+from ...module_utils.stackfile.completion import completed
 from ...module_utils.stackfile.compose import WITHHELD, parse
 from ...module_utils.stackfile.compose_values import ComposeError
 from ...module_utils.stackfile.conversion import TEMPLATE
 from ...module_utils.stackfile.definition import FILE, VARIABLE, inventory_variable
 from ...module_utils.stackfile.definition_data import SECRET_KEYS, Definition
 from ...module_utils.stackfile.postgres_proxy import PROXY
-from ...module_utils.stackfile.routes import EDGE
+from ...module_utils.stackfile.routes import EDGE, labels_of
 from .. import _compat
 from ..applications import lint as application_lint
 from ..applications import on_server
@@ -176,6 +177,7 @@ def describe(
     definition: Definition,
     asked: Asked,
     running: Mapping[str, Any],
+    edge: bool = False,
 ) -> Described:
     """Return the definition derived from a stack's files, merged with its definition.yml.
 
@@ -217,11 +219,13 @@ def describe(
     derived: dict[str, Any] = {}
     if not findings:
         try:
-            document = _as_published(templar, name, plain.read.document)
+            document = _as_published(templar, name, plain.read.document, definition, edge)
             derived = definition_of(document, plain.read.builds, name, str(plain.beside))
         except ComposeError as problem:
             findings.append(error(f"{folder}/{plain.files[0]}", str(problem), "Correct it."))
         else:
+            if edge and definition.is_compose and definition.routes:
+                derived["settings"]["port"] = 0  # the checks go through the route
             if WITHHELD in document:
                 plain.read.remarks += _check_smoke(folder, _completed(definition, derived))
             if definition.databases:
@@ -285,13 +289,19 @@ def _completed(definition: Definition, derived: Mapping[str, object]) -> Definit
     return Definition.of(laid_over(derived, definition.written))
 
 
-def _as_published(templar: Templar, name: str, document: dict[str, Any]) -> dict[str, Any]:
-    """Return a stack file with the loopback ports that it keeps. Raises ComposeError.
+def _as_published(
+    templar: Templar, name: str, written: dict[str, Any], definition: Definition, edge: bool
+) -> dict[str, Any]:
+    """Return a stack file with the ports that a release publishes. Raises ComposeError.
 
-    While the services are unknown, all count as kept, so that no running stack is rejected.
+    While the services are unknown, all count as open, so that no running stack is rejected.
     """
-    if not any(service.loopback_ports for service in parse(document).services.values()):
-        return document
+    services = parse(written).services.values()
+    if not any(service.ports or service.withheld_ports for service in services):
+        return written
+    routes = labels_of(name, definition.routes) if edge else None
+    routed = completed(written, {}, {}, {}, {}, routes)
+    document = private_ports.declaring(routed, definition.public_ports)
     variables = templar.available_variables
     managers = (variables.get("groups") or {}).get("managers") or ()
     facts = [variables["hostvars"][host].get(HOST_INFO) or {} for host in managers]
@@ -299,10 +309,10 @@ def _as_published(templar: Templar, name: str, document: dict[str, Any]) -> dict
     seen = [info["stacks"] for info in facts if "ports" in info]
     is_new = {info.get("swarm", {}).get("state") for info in facts} == {"inactive"}
     running = [stacks[name]["services"] for stacks in seen if name in stacks]
-    found = loopback.find(document, running[0] if running else {})
+    found = private_ports.find(document, running[0] if running else {})
     if not (seen or is_new):
         found = [replace(port, is_open=True) for port in found]
-    return loopback.applied(document, found)
+    return private_ports.applied(document, found)
 
 
 def _check_smoke(folder: str, definition: Definition) -> list[Finding]:
@@ -310,9 +320,9 @@ def _check_smoke(folder: str, definition: Definition) -> list[Finding]:
     has_checks = definition.smoke or definition.probe is not None
     if not has_checks or definition.settings.get("port") or definition.routes:
         return []
-    text = "its probe or smoke test has no port, because a port for 127.0.0.1 is not published"
-    remedy = "Give the stack a route, or leave out probe and smoke."
-    return [error(f"{folder}/{FILE}", text, remedy, "port-loopback")]
+    text = "its probe or smoke test has no port, because the stack's ports are private"
+    remedy = "Give the stack a route, list a port under `public_ports`, or drop probe and smoke."
+    return [error(f"{folder}/{FILE}", text, remedy, "port-withheld")]
 
 
 def _read_definition(
@@ -348,7 +358,7 @@ def _resolve_stack(
     definition = instances.with_domain(definition, entry_of(name, templar).domain)
     if definition.databases:
         invalid += postgres.check_databases(templar, stack, definition)
-    described = describe(templar, stack, definition, asked, running)
+    described = describe(templar, stack, definition, asked, running, edge)
     derived = [*definition.derived_secrets, *databases.secret_names(definition.databases)]
     described.definition = replace(described.definition, derived_secrets=derived)
     described.findings += invalid
@@ -390,6 +400,7 @@ def _resolve_stack(
         remarks += definition_names.unknown_names(definition, inputs.secrets, hosts)
     if not findings and described.document:
         remarks += definition_names.unknown_settings(definition)
+        remarks += definition_names.unknown_ports(definition, described.document)
         remarks += definition_names.unknown_volumes(name, described.document, inputs.backup)
         remarks += database_images.check_versions(parse(described.document), inputs.upstream)
     return ResolvedStack(

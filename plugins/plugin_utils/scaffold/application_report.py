@@ -7,11 +7,14 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-from collections.abc import Collection
 from pathlib import Path
 
 from ansible import constants
 
+from ...module_utils.stackfile import dialect, private_ports
+from ...module_utils.stackfile.completion import completed
+from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.routes import labels_of
 from ..applications.model import Application
 from ..output.subcommands import Invocation
 
@@ -50,14 +53,19 @@ def offline_lint(folder: Path, stack: str) -> tuple[bool, list[str]]:
     return done.returncode == 0, lines
 
 
-def public_ports(application: Application, closed: Collection[str]) -> str:
-    """Return a line with the open ports. `closed` has SERVICE:PORT of the `edge_only` routes."""
+def public_ports(application: Application, definition: Definition) -> str:
+    """Return a line with the ports that a first release opens. Raises ComposeError."""
+    services = {
+        name: {**service.body, "ports": [port.entry for port in service.ports]}
+        for name, service in application.services.items()
+    }
+    routes = labels_of("", definition.routes)
+    document = completed({"services": services, dialect.KEY: {}}, {}, {}, {}, {}, routes)
+    listed = private_ports.find(private_ports.declaring(document, definition.public_ports), {})
     ports = [
         f"{port.published or f'one that Swarm chooses for {port.target}'}"
         f"{'' if port.protocol == 'tcp' else f'/{port.protocol}'} ({name})"
-        for name, service in application.services.items()
-        for port in service.ports
-        if not (port.is_loopback or (port.protocol == "tcp" and f"{name}:{port.target}" in closed))
+        for name, port in ((item.service, item.port) for item in listed if not item.reason)
     ]
     ports += [
         f"every port of {name} (network_mode: host)"

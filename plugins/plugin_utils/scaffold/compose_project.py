@@ -68,8 +68,6 @@ stack_definition:
     - host: "{{{{ {site} if stack == '{stack}' else stack ~ '.preview.' ~ {site} }}}}"
       service: {service}
       port: {port}
-      edge_only: true  # the nodes do not publish this port
-  settings: {{port: 0}}  # checks go through the route
 """
 
 
@@ -225,7 +223,7 @@ def _around(
     if foreign := _foreign_env_files(folder, source, app):
         docker_ignored.setdefault(folder / ".dockerignore", []).extend(foreign)
     plan = Plan(files, ignored, lines, override.findings, docker_ignored, stack)
-    route = {"host": domain, "service": target.service, "port": target.port, "edge_only": True}
+    route = {"host": domain, "service": target.service, "port": target.port}
     definition, planned[home / OVERRIDE] = (
         Definition(dialect="compose", routes=[route]),
         override.text(),
@@ -267,9 +265,7 @@ def state(folder: Path, stack: str) -> list[str]:
         definition = Definition(dialect="compose", files=written["files"])
         values = plain_stacks.values_of(home, definition, {})
         app = Application(listed_files(home / FILE), values, None, written.get("profiles", ()))
-        routes = [one for one in written.get("routes", ()) if one.get("edge_only") == "true"]
-        closed = [f"{route['service']}:{route['port']}" for route in routes]
-        return [public_ports(app, closed)]
+        return [public_ports(app, Definition.of(written))]
     return []
 
 

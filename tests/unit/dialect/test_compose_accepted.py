@@ -87,7 +87,7 @@ def test_a_memory_limit_of_minus_one_is_no_limit(tmp_path):
 def test_a_port_for_both_address_families_is_published_once(tmp_path):
     found = service(tmp_path, web(ports=["0.0.0.0:81:80", "[::]:81:80", "::1:82:80"]))
     assert found.ports == (compose.Port(81, 80),)
-    assert [port.published for port in found.loopback_ports] == [82]
+    assert [port.published for port in found.withheld_ports] == [82]
 
 
 BRIDGE = {MAIN: {**web()[MAIN], "networks": {"default": {"driver": "bridge"}}}}
