@@ -192,7 +192,7 @@ class ActionModule(ActionBase):
         found = self._validate(
             "hosts",
             stack=run.stack,
-            compose=context.draft if fits else None,
+            compose=context.draft_as_published if fits else None,
             published_ports=run.node_ports,
             guest=Projects(context).is_guest or None,
             postgres=fits and postgres.is_cluster(inputs),

@@ -57,7 +57,7 @@ def deploy(stack):
     """The client's node, which is also the one whose load balancers carry both connections."""
     db = service(command=["python3", "-c", ECHO], ports=[f"{PORT}:5432"], on="node.hostname == w1")
     app = service(on="node.hostname == w2", environment={"POOL": POOL})
-    stack.write({"db": db, "app": app}, {})
+    stack.write({"db": db, "app": app}, {}, public_ports={"db": [5432]})
     stack.succeed("rolling_update.yml")
     until(lambda: all(survive(stack, 0).values()), 60, "both connections")
     return cluster().node("w2")

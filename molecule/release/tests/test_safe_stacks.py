@@ -10,14 +10,17 @@ from tests.machines.storage import image, service
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("stack-files")]
 
 
-def test_a_loopback_port_is_published_only_if_it_already_was(make_stack):
+def test_a_loopback_port_is_withheld_and_an_open_one_rejects_the_release(make_stack):
     stack = make_stack("local")
     (stack.folder / "Dockerfile").write_text(f"FROM {image()}\nCOPY . /app\nVOLUME /state\n")
     (stack.folder / ".vault-password").write_text("hush")
 
-    def release(*ports):
+    def write(*ports):
         web = service(image="local/web:1", build=".", command="python3 -m http.server 80")
         stack.write({"web": {**web, "ports": ports}}, {})
+
+    def release(*ports):
+        write(*ports)
         stack.succeed()
         published = cluster().service("local_web")["EndpointSpec"]["Ports"]
         assert [port["PublishedPort"] for port in published] == [8085]
@@ -29,12 +32,13 @@ def test_a_loopback_port_is_published_only_if_it_already_was(make_stack):
 
     release("8085:80", "127.0.0.1:8086:81")
     assert ".vault-password" not in stack.inside("ls", "-A", "/app")
-    assert "port-loopback" in {found["rule"] for found in findings("lint")}
+    assert "port-withheld" in {found["rule"] for found in findings("lint")}
     (mount,) = cluster().service("local_web")["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"]
     assert (mount["Target"], mount["Source"][:15]) == ("/state", "local_web-state")
 
     specs = cluster().specs()
-    release("127.0.0.1:8085:80", "127.0.0.1:8086:81")
+    write("127.0.0.1:8085:80", "127.0.0.1:8086:81")
+    assert "[port-undeclared]" in stack.run("rolling_update.yml").errors
     assert cluster().specs() == specs
     errors = [found["check"] for found in findings("doctor") if found["level"] == "error"]
     assert errors == ["port-exposed"]

@@ -48,12 +48,11 @@ from ...module_utils.preflight.edge import check_edge_values
 from ...module_utils.release import values_only
 from ...module_utils.release.config import StackConfig
 from ...module_utils.release.inputs import needs_login
-from ...module_utils.stackfile import databases
+from ...module_utils.stackfile import databases, private_ports
 from ...module_utils.stackfile.compose import parse
 from ...module_utils.stackfile.compose_values import ComposeError
 from ...module_utils.stackfile.definition import VARIABLE, inventory_variable
 from ...module_utils.stackfile.definition_data import CarriedKeys, Definition
-from ...module_utils.stackfile.private_ports import declaring
 from ...module_utils.stackfile.relay import Edge
 from ...module_utils.stackfile.routes import EDGE
 from ..backup import rehearsal
@@ -390,11 +389,19 @@ class Context:
     @cached_property
     def draft(self) -> Any:
         """The future stack file, still without digests and the full names of secrets."""
-        document = declaring(self._rendered(), self.stack.definition.public_ports)
+        document = private_ports.declaring(self._rendered(), self.stack.definition.public_ports)
         if names := self.stack.definition.schedule:
             with contextlib.suppress(ComposeError):  # preflight reports it, and unknown names
                 return without_replicas(document, parse(document).services.keys() & set(names))
         return document
+
+    @property
+    def draft_as_published(self) -> Any:
+        """The draft without its private ports, which take no port of a node."""
+        with contextlib.suppress(ComposeError):  # preflight reports it
+            parse(self.draft)
+            return private_ports.applied(self.draft, private_ports.find(self.draft, {}))
+        return self.draft
 
     def _rendered(self) -> Any:
         stack, cluster = self.stack, self.cluster

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
     lint as application_lint,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import compose_project
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import env_text
 from tests.unit.applications.test_init_for_servers import DB, WEB, Site, compose
 from tests.unit.applications.test_init_keeps_data import CASES, IMAGE
@@ -210,20 +211,19 @@ def test_admin_tools_are_not_routed_and_their_ports_are_closed(tmp_path, case):
 
 
 @pytest.mark.parametrize(
-    ("keys", "is_open", "warns"),
+    ("keys", "public"),
     [
-        ({"environment": ["AUTH_ENABLED=false"]}, False, False),
-        ({"environment": ["X_DISABLE_LOGIN=1"]}, False, False),
-        ({"environment": ["SMTP_AUTH=false"]}, True, True),
-        ({}, True, True),
-        ({"ports": ["2222:22"]}, True, False),
+        ({"environment": ["AUTH_ENABLED=false"]}, ""),
+        ({}, ""),
+        ({"ports": ["2222:22"]}, ", 2222 (other)"),
     ],
 )
-def test_an_unknown_console_is_closed_or_gets_a_warning(tmp_path, keys, is_open, warns):
+def test_an_unknown_console_is_closed(tmp_path, keys, public):
     other = {"image": "maker/panel", "ports": ["81:81"], **keys}
     site = Site(tmp_path, {"compose.yml": compose(web=WEB, other=other)})
-    assert (site.target, bool(site.services()["other"].get("ports"))) == ("web:8000", is_open)
-    assert site.warnings() == [("port-console", "service other")] * warns
+    assert (site.target, site.warnings()) == ("web:8000", [])
+    line = f"Public ports: 80 and 443 (the edge){public}."
+    assert compose_project.state(tmp_path, "blog") == [line]
 
 
 def test_web_is_routed_when_another_service_shares_its_build(tmp_path):
@@ -277,5 +277,5 @@ def test_the_lint_repeats_inits_warnings_until_they_are_ignored(tmp_path):
         warnings(*INIT, "root@server.invalid") == warnings("lint", "--offline") == ["secret-known"]
     )
     with (folder / "stacks/shop/definition.yml").open("a") as definition:
-        definition.write("    ignore: {secret-known: a demo}\n")
+        definition.write("  lint: {ignore: {secret-known: a demo}}\n")
     assert warnings("lint", "--offline") == []

@@ -265,12 +265,11 @@ def test_a_development_server_is_found_in_scripts_behind_a_proxy(tmp_path):
     assert site.warnings(allow=["192.0.2.0/24"]) == []
 
 
-def test_a_console_that_stays_public_gets_a_warning(tmp_path):
+def test_a_console_stays_closed_without_the_override_file(tmp_path):
     site = Site(tmp_path, "admin-ui-public")
     assert site.warnings() == []
     (tmp_path / OVERRIDE).write_text("services: {}")
-    assert site.warnings() == [("port-console", "service adminer")]
-    assert "8080 (adminer)" in compose_project.state(tmp_path, "blog")[0]
+    assert compose_project.state(tmp_path, "blog") == ["Public ports: 80 and 443 (the edge)."]
 
 
 NGINX = """

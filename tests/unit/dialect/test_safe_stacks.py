@@ -14,12 +14,18 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics imp
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import resolution as images
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import cluster as cluster_lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import ports as lint_ports
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import (
+    comparison,
+    public_ports,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import run
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import Asked
-from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose, loopback
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    compose,
+    private_ports,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
@@ -86,26 +92,28 @@ class PublishingCluster(Cluster):
     ids=["plain", "other addresses", "ranges and no number", "variables and capitals"],
 )
 def test_a_release_publishes_no_loopback_port(entries, published):
-    cluster, given = PublishingCluster(), cache(ports=entries, restart="no")
+    cluster, given = PublishingCluster(), cache(ports=entries, restart="no", image="web:1")
     found = cluster.compare(given)
     deployed = stack_client.normalised(cluster.docker, found.text)[0]["services"]["cache"]
     assert [port["published"] for port in deployed.get("ports", ())] == published
     assert found.client_warnings == []
     assert any("cache:" in line and "127.0.0." in line for line in found.plan_lines)
-    assert details(found.compose, "port-loopback")
     cluster.record(found.compose)
     assert not cluster.compare(given).deploy_needed
 
 
 @needs_client
-def test_a_running_service_keeps_its_port_and_gets_no_new_one():
+def test_an_open_port_is_reported_and_stays_while_a_new_one_is_withheld():
     cluster, entries = PublishingCluster(), ["127.0.0.1:6379:6379", {"target": 80, "published": 80}]
-    cluster.take_over(cache(ports=entries)["services"])
-    found = cluster.compare(cache(ports=entries))
+    cluster.take_over(cache(ports=entries, image="web:1")["services"])
+    found = cluster.compare(cache(ports=entries, image="web:1"))
+    options = comparison.Options("shop", compose.dump(cache(ports=entries, image="web:1")))
+    compared, _summary = comparison.compare(cluster, options, cluster.docker)
+    assert [finding["rule"] for finding in compared.port_findings] == ["port-undeclared"]
     assert (found.deploy_needed, found.compose) == (False, cluster.records[0]["compose"])
-    found = cluster.compare(cache(ports=[*entries, "127.0.0.1:81:81"], image="redis:8"))
+    found = cluster.compare(cache(ports=[*entries, "127.0.0.1:81:81"], image="web:2"))
     assert [port["published"] for port in found.compose["services"]["cache"]["ports"]] == [6379, 80]
-    assert len(found.client_warnings) == 1
+    assert found.client_warnings == []
 
 
 @pytest.mark.parametrize(
@@ -113,20 +121,22 @@ def test_a_running_service_keeps_its_port_and_gets_no_new_one():
     [
         (["127.0.0.1:6379:6379"], RUNNING, 1),
         (["127.0.0.1::6379"], RUNNING, 1),
-        (["127.0.0.1::6379", "6379:6379"], RUNNING, 0),
+        (["127.0.0.1::6379", "6379:6379"], RUNNING, 1),
         (["127.0.0.1:6379:6379/udp"], RUNNING, 0),
         (["127.0.0.1:6379:6379"], {"cache": {"ports": []}}, 0),
     ],
-    ids=["open", "chosen by Swarm", "public on purpose", "other protocol", "withheld"],
+    ids=["open", "chosen by Swarm", "a database", "other protocol", "withheld"],
 )
 def test_the_doctor_reports_an_open_port_as_an_error(entries, running, errors):
-    found = lint_ports.exposed_ports(loopback.find(cache(ports=entries), running))
+    document = cache(ports=entries)
+    ports = private_ports.find(document, running)
+    found = list(public_ports.check_exposed(document, ports, public_ports.EXPOSED))
     assert [item.level for item in from_preflight.added(found, [], False)] == ["error"] * errors
 
 
 def test_the_offline_lint_and_render_withhold_the_port():
     document = case("loopback-port")
-    assert details(document, "port-loopback") == ["127.0.0.1:6379:6379/tcp"]
+    assert len(details(document, "port-withheld")) == 1
     planned = lint.planned_document("shop", document, lint.Swarm(), {}, ())
     assert "ports" not in planned["services"]["cache"]
 

@@ -191,7 +191,7 @@ FOUND = {
     "switched off": (web(privileged="${A:-false}", devices=[]), []),
     "a device": (web(devices=["/dev/dri"]), ["compose-unsupported"]),
     "a shared network": (web({"user": "a"}, network_mode="service:other"), ["compose-unsupported"]),
-    "an open database": (web(ports=["9432:5432"]), ["port-database"]),
+    "a withheld port": (web(ports=["9432:5432"]), []),
     "a mail server": (web(ports=["25:25"]), ["port-mesh"]),
     "an unset variable": (web(user="a${A}"), ["env-unset"]),
     "replicas": (web(image="wordpress", scale=2), ["image-volume"]),
@@ -299,10 +299,9 @@ def test_a_port_of_the_edge_is_taken_until_the_route_is_edge_only(edge_only, err
 
 
 @pytest.mark.parametrize(
-    ("edge_only", "more", "remarks"),
-    [(True, [], 0), (False, [], 1), (True, ["2222:22"], 1), (True, ["8080:80/udp"], 1)],
+    ("public", "more", "remarks"),
+    [({}, [], 0), ({"web": [80]}, [], 1), ({}, ["2222:22"], 1), ({}, ["8080:80/udp"], 1)],
 )
-def test_a_port_that_edge_only_removes_gets_no_advice(tmp_path, edge_only, more, remarks):
-    routed = [{**ROUTES[0], "edge_only": edge_only}]
-    stack = read(tmp_path, web(ports=["8080:80", *more]), routes=routed)
+def test_a_withheld_port_gets_no_advice(tmp_path, public, more, remarks):
+    stack = read(tmp_path, web(ports=["8080:80", *more]), routes=ROUTES, public_ports=public)
     assert [found.rule for found in stack.remarks].count("compose-differs") == remarks

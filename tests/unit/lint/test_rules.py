@@ -179,8 +179,6 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
     "a reserved port": (web(ports=["2377:22"]), KNOWN, ["port-reserved"]),
     "SSH's port": (web(ports=["22:22"]), known(ssh_ports=frozenset({22})), ["port-reserved"]),
     "a port that SSH left": (web(ports=["22:22"]), known(ssh_ports=frozenset({2222})), []),
-    "a port for one address": (web(ports=["192.0.2.1:9200:9200"]), KNOWN, ["port-address"]),
-    "a port for loopback": (web(ports=["127.0.0.1:9200:9200"]), KNOWN, ["port-loopback"]),
     "an image's volume": (web(), known(unnamed_volumes={"web": ["/srv"]}), ["image-volume"]),
     "a port for every address": (web(ports=["0.0.0.0:80:80", "[::]:81:81"]), KNOWN, []),
     "another stack's port": (
@@ -198,11 +196,6 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
         web(deploy={"labels": {"traefik.http.routers.web.rule": "Host(`a.example`)&&Path(`/`)"}}),
         known(taken_routes={"rule Host(`a.example`) && Path(`/`)": "blog_web"}),
         ["route-twice"],
-    ),
-    "a port past the password": (
-        web(ports=["8080:80", "8443:443"], deploy={"labels": GUARDED}),
-        KNOWN,
-        ["route-open"],
     ),
     "a label for the monitoring outside its network": (
         web(deploy={"labels": {"prometheus.port": "9100"}}),
@@ -519,11 +512,6 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
     ),
     "not ignored": (web(restart="", privileged=False, links=[]), KNOWN, []),
     "the client's warnings": (web(), known(said=["network a: driver b"]), ["client"]),
-    "its warning of an address": (
-        web(),
-        known(said=["ignoring IP-address (127.0.0.1:1:1/tcp)"]),
-        ["port-address"],
-    ),
 }
 
 
@@ -575,11 +563,11 @@ def test_every_rule_has_a_case() -> None:
     elsewhere |= {"definition-unknown", "depends-on-missing"}
     # test_dialect.py
     elsewhere |= {f"compose-{end}" for end in ("unsupported", "dropped", "differs", "meaning")}
-    elsewhere |= {"compose-default", "health-own-name", "port-database", "route-one-node"}
+    elsewhere |= {"compose-default", "health-own-name", "route-one-node"}
     elsewhere |= {"compose-built"}  # test_compose_accepted.py
     # test_init_for_servers.py
     elsewhere |= {f"route-{end}" for end in ("development", "address", "tls", "scheme")}
-    elsewhere |= {"port-console", "volume-overridden"}
+    elsewhere |= {"port-withheld", "port-undeclared", "volume-overridden"}
     # test_data_images.py and test_hidden_code.py
     elsewhere |= {"database-unpinned", "database-mount", "data-image-update"}
     elsewhere |= {"volume-hides", "data-not-imported", "database-wipe", "route-debugger"}
