@@ -9,11 +9,11 @@ stays in the file, and lint/ports.py rejects the release until the user opens or
 
 from __future__ import annotations
 
-import json
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from itertools import takewhile
 from typing import Any
 
 from ..model.api import Api
@@ -63,8 +63,13 @@ def declaring(document: Api, public_ports: Api) -> Api:
 
 
 def declaring_text(text: str, public_ports: Api) -> str:
-    """Return `declaring` for the text of a stack file."""
-    return f"{text}\n{PUBLIC}: {json.dumps(public_ports)}\n" if public_ports else text
+    """Return `declaring` for the text of a stack file, with its leading comments."""
+    if not public_ports:
+        return text
+    head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))
+    with suppress(ComposeError):  # the comparison reports it
+        return "".join(head) + compose.dump(declaring(compose.load(text), public_ports))
+    return text
 
 
 def declared_ports(public_ports: Api, service: str) -> set[int] | None:

@@ -167,8 +167,11 @@ def test_a_route_that_moves_to_a_proxy_opens_no_port():
     assert (published(after), errors) == ([], [])
 
 
-def test_a_template_carries_the_declaration():
-    text = "services:\n  db: {image: 'redis:8', ports: ['6379:6379']}"
+DATABASE = {"services": {"db": {"image": "redis:8", "ports": ["6379:6379"]}}}
+
+
+@pytest.mark.parametrize("text", [yaml.safe_dump(DATABASE), compose.dump(DATABASE)])
+def test_a_rendered_file_carries_the_declaration(text):
     document = compose.load(private_ports.declaring_text(text, {"db": [6379]}))
     assert published(release(document)[0]) == [6379]
 
