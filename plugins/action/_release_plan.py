@@ -183,8 +183,8 @@ class ActionModule(StackAction):
         if earlier:
             compared = decode(Comparison, _plain(encode(decode(Comparison, earlier))))
             planned = planner.after_inspection(compared)
-            if answer := import_question.ask(self._display, request, planned.lint):
-                known["import_answer"] = answer.value
+            if import_question.is_accepted(self._display, request, planned.lint):
+                known |= import_question.ACCEPTED
                 planned = Planner(manager, request, known).after_inspection(compared)
         else:
             planned = planner.plan(_plain(text), self._digest_of)

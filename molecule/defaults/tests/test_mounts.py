@@ -6,6 +6,7 @@ import sqlite3
 import pytest
 
 from tests.machines.defaults import InitSite, PlainSite
+from tests.machines.terminal import in_terminal
 
 pytestmark = pytest.mark.machines
 
@@ -51,4 +52,12 @@ def test_a_first_release_is_rejected_until_the_local_database_is_imported(site):
     command = error.partition("run: monsterstack ")[2].partition(" [data-not-imported]")[0]
     site.succeed(*shlex.split(command))
     site.succeed("deploy")
+    assert "CREATE TABLE local" in site.node.run(f"grep -ao 'CREATE TABLE local' {on_node}")
+
+
+@pytest.mark.parametrize("site", [InitSite], indirect=True)
+def test_a_first_release_in_a_terminal_imports_the_local_database(site):
+    on_node = with_local_database(site)
+    code, output = in_terminal(site.folder, ["deploy"], ["y"])
+    assert (code, output.count("Import that data?")) == (0, 1), output
     assert "CREATE TABLE local" in site.node.run(f"grep -ao 'CREATE TABLE local' {on_node}")

@@ -15,7 +15,8 @@ from ...module_utils.release.config import Purpose, ReleaseRequest, StackConfig
 from ...module_utils.stackfile.relative_mounts import NOT_IMPORTED
 from ..output import questions
 
-_ANSWERS = {"i": Answer.IMPORT, "import": Answer.IMPORT, "e": Answer.EMPTY, "empty": Answer.EMPTY}
+# The option of the lint with which a release imports the folders.
+ACCEPTED = {"import_answer": Answer.IMPORT.value}
 
 
 def lint_options(config: StackConfig) -> dict[str, Any]:
@@ -27,14 +28,12 @@ def lint_options(config: StackConfig) -> dict[str, Any]:
     return {"data_folders": config.data_folders, "import_answer": answer.value}
 
 
-def ask(display: Display, request: ReleaseRequest, lint: Mapping[str, Any] | None) -> Answer | None:
-    """Return the user's answer. Nothing is asked if another error rejects the release anyway."""
+def is_accepted(display: Display, request: ReleaseRequest, lint: Mapping[str, Any] | None) -> bool:
+    """Offer the import, unless another error rejects the release anyway."""
     findings = lint["findings"] if lint else []
     errors = [finding for finding in findings if finding["severity"] == Level.ERROR.value]
     acts = request.purpose is Purpose.RELEASE and not request.dry
     if not acts or {finding["rule"] for finding in errors} != {NOT_IMPORTED}:
-        return None
+        return False
     lines = [f"{finding['where']}: {finding['what']}." for finding in errors]
-    question = "Import that data, start empty, or cancel? [i/e/C]"
-    typed = questions.choose(display, "\n".join([*lines, question]), _ANSWERS)
-    return _ANSWERS.get(typed or "")
+    return questions.is_confirmed(display, "\n".join([*lines, "Import that data?"]))

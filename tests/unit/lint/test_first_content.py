@@ -117,18 +117,17 @@ class Terminal:
 @pytest.mark.parametrize(
     ("typed", "rules", "dry", "expected"),
     [
-        ("i", ["data-not-imported"], False, Answer.IMPORT),
-        ("e", ["data-not-imported"], False, Answer.EMPTY),
-        ("", ["data-not-imported"], False, None),
-        ("i", ["data-not-imported"], True, None),
-        ("i", ["data-not-imported", "port-taken"], False, None),
-        ("i", [], False, None),
+        ("y", ["data-not-imported"], False, True),
+        ("", ["data-not-imported"], False, False),
+        ("y", ["data-not-imported"], True, False),
+        ("y", ["data-not-imported", "port-taken"], False, False),
+        ("y", [], False, False),
     ],
 )
 def test_only_a_release_that_could_go_on_takes_an_answer(typed, rules, dry, expected):
     findings = [{"rule": rule, "severity": "error", "where": "", "what": ""} for rule in rules]
     request = ReleaseRequest(StackConfig("shop", "1"), StackState(), dry=dry)
-    assert import_question.ask(Terminal(typed), request, {"findings": findings}) is expected
+    assert import_question.is_accepted(Terminal(typed), request, {"findings": findings}) is expected
 
 
 def test_a_further_instance_starts_without_local_data():
