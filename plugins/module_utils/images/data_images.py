@@ -49,13 +49,6 @@ def released(summary: Api) -> dict[str, str]:
     return images | {n: image for n, image in moved if running[n]["update_state"] != "paused"}
 
 
-def of_services_with_data(summary: Api) -> set[str]:
-    """Return the `released` images of the running services that write to data."""
-    running = summary.get("running") or {}
-    images = released(summary).items()
-    return {image for name, image in images if running.get(name, {}).get("has_data")}
-
-
 def staying(
     stack: str, target: Record, good: Record | None, running: Mapping[str, Api], snapshot: Snapshot
 ) -> dict[str, str]:

@@ -17,6 +17,7 @@ from ..stackfile.compose import Service
 from ..stackfile.compose_values import ComposeError
 from ..stackfile.database_folders import is_database_folder
 from ..stackfile.mounts import Mount
+from ..volumes.image_volumes import is_job
 from .data_facts import Release, consent, names
 from .facts import service_finding
 
@@ -69,9 +70,7 @@ def _dropped_earlier(release: Release) -> list[Dropped]:
 
 def _predecessors(release: Release, service: Service) -> Iterator[tuple[Dropped, Mount | None]]:
     """Yield the dropped data that a new service may be meant to have, with its mount there."""
-    if service.name in release.cluster.running or service.mode.endswith("-job") or service.may_end:
-        return
-    if service.is_awaited:
+    if service.name in release.cluster.running or is_job(service):
         return
     own = [mount for mount in release.mounts_of(service) if mount.is_data and not mount.read_only]
     for dropped in (*_dropped_now(release), *_dropped_earlier(release)):

@@ -19,6 +19,8 @@ from ..stackfile import mounts
 from ..stackfile.compose import Service
 from ..stackfile.database_folders import is_database_folder
 from ..stackfile.mounts import Mount
+from ..volumes.image_volumes import is_job
+from .abandoned_data import is_empty
 from .data_facts import Release
 from .facts import service_finding
 
@@ -111,8 +113,7 @@ def _earlier_images(release: Release, service: Service, mount: Mount) -> list[st
 def _exposed(release: Release, service: Service) -> Iterator[Mount]:
     """Yield a service's mounts that may have a database, and that get another image."""
     # An image such as pgautoupgrade is made for the files of an older version.
-    is_tool = service.may_end or service.is_awaited or "upgrade" in image_name(service.image)
-    if is_tool or service.mode.endswith("-job"):
+    if is_job(service) or "upgrade" in image_name(service.image):
         return
     moved = service.environment.get("PGDATA", "")
     for mount in release.mounts_of(service):
@@ -130,7 +131,7 @@ def to_inspect(release: Release) -> list[Mount]:
 
 
 def _stored(release: Release, service: Service, mount: Mount) -> list[Version] | None:
-    """Return the versions that the files name, or None if a node with them was not inspected."""
+    """Return the versions that the files name, or None if there may be files that name none."""
     nodes = release.homes(mount, service) or release.cluster.places(service.constraints)
     entries = [release.entry(node, mount) for node in nodes]
     versions = [
@@ -139,8 +140,7 @@ def _stored(release: Release, service: Service, mount: Mount) -> list[Version] |
         for server, text in entry.get("versions", ())
     ]
     known = list(dict.fromkeys(filter(None, versions)))
-    is_readable = bool(mount.path or mount.is_plain) and None not in entries
-    return known if known or is_readable else None
+    return known if known or is_empty(release, mount, nodes) else None
 
 
 def _conflict(

@@ -24,7 +24,7 @@ from ..stackfile.compose import Service
 from ..stackfile.relative_mounts import NOT_IMPORTED
 from ..volumes import local_folder
 from ..volumes.local_folder import Content
-from .data import Release
+from .data_facts import Release
 from .facts import service_finding
 
 # A service fills these folders again. Only a database in them needs the user's choice.

@@ -16,7 +16,7 @@ from ..stackfile.compose import Service, Volume
 from ..stackfile.database_folders import USES_DATA, is_database_folder
 from ..stackfile.relative_mounts import DATA
 from ..volumes.container_data import disposable_paths
-from ..volumes.image_volumes import unmounted
+from ..volumes.image_volumes import is_job, unmounted
 from .database_images import SERVERS
 from .facts import Image, Swarm, service_finding
 
@@ -56,7 +56,7 @@ def check_database_volume(service: Service, swarm: Swarm) -> Iterator[Finding]:
     is_server = bool(WITHOUT_VOLUME.fullmatch(name)) or "/mssql/" in service.image
     # Only the image itself tells whether another server's data gets a volume.
     is_server |= declared is not None and bool(SERVERS.fullmatch(name))
-    if declared or not is_server or service.may_end or _CLIENT.search(service.command):
+    if declared or not is_server or is_job(service) or _CLIENT.search(service.command):
         return
     is_disposable = disposable_paths(service.labels) or disposable_paths(service.labels_inside)
     if is_disposable or "tmpfs" in service.ignored or any(map(_may_hold_data, service.volumes)):

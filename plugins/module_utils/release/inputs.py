@@ -174,7 +174,8 @@ def stack_inputs(
     )
     if asked.pull and asked.pull_is_default:
         # A newer server may convert its data for good, so `auto_pull` leaves it to `pull=true`.
-        with_data = data_images.of_services_with_data(running)
+        services = (running.get("running") or {}).items()
+        with_data = {released.get(key) for key, live in services if live.get("has_data")}
         same = kept_images(by_name, "", "", (), upstream, load=asked.load)
         known |= {key: image for key, image in same.items() if by_name[key] in with_data}
     # A tag such as `latest` may have moved, so a tag passed with -e is resolved again.

@@ -5,7 +5,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import data, database_versions
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import version_files
-from tests.unit.volumes.test_data import FULL, RULE, cluster, one, probed
+from tests.unit.volumes.test_data import EMPTY, FULL, RULE, cluster, one, probed
 
 IMAGES = {
     "a tag": ("postgres:16.4-alpine3.20", {}, "PostgreSQL 16"),
@@ -77,7 +77,7 @@ CHANGES = {
     "a build on a newer base": ("shop/db:1", "shop/db:2", PG16, True),
     "back to the data's version": ("postgres:17", "postgres:16", PG16, False),
     "the volume of a removed stack": ("", "postgres:17", PG16, True),
-    "no database yet": ("postgres:16", "postgres:17", (), False),
+    "files without a version": ("postgres:16", "postgres:17", (), True),
     "the node does not respond": ("postgres:16", "postgres:17", None, True),
     "an image that upgrades": ("postgres:16", "pgautoupgrade/pgautoupgrade:pg17", PG16, False),
     "MySQL": ("mysql:8.0", "mysql:8.4", (), True),
@@ -99,6 +99,12 @@ def test_the_remedy_names_the_old_image_and_the_recipe(name):
     (finding,) = findings("postgres:16", "postgres:17", PG16, name)
     assert finding.remedy.startswith("Keep the image postgres:16. ")
     assert "docs/common-applications.md" in finding.remedy
+
+
+def test_an_empty_volume_takes_any_version():
+    there = cluster(database("postgres:16"), labels={"monsterstack.volume.s_data": "w1"})
+    release = probed(database("postgres:17"), there, {"w1": {"s_data": EMPTY}})
+    assert list(database_versions.check(release, lambda _image: {})) == []
 
 
 def test_a_database_that_keeps_its_image_is_not_inspected():

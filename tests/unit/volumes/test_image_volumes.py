@@ -7,7 +7,14 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect.mounts import volume_key
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.facts import Image
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
+    Asked,
+    stack_inputs,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import image_volumes
 from tests.unit.dialect import test_images
 from tests.unit.dialect.test_safe_stacks import case
@@ -76,6 +83,22 @@ def test_an_added_volume_stays_without_a_look_at_the_image(document, volume, exp
 def test_a_redis_without_persistence_gets_no_volume(command, expected):
     document = image_volumes.added(plain(image="redis:8", command=command), (), lambda _: ["/data"])
     assert mounted(document) == expected
+
+
+def test_a_scheduled_job_gets_no_volume():
+    document = plain(deploy={"labels": {"swarm.cronjob.enable": "true"}})
+    assert image_volumes.added(document, (), lambda _service: ["/data"]) == document
+
+
+@pytest.mark.parametrize(("is_default", "kept"), [(True, ["db"]), (False, [])])
+def test_auto_pull_leaves_the_image_of_a_service_with_data(is_default, kept):
+    definition = Definition(auto_pull=True, images={"db": "db:8", "web": "web:8"})
+    images = {name: f"{image}@sha256:{'1' * 64}" for name, image in definition.images.items()}
+    running = {"db": {"image": images["db"], "has_data": True}, "web": {"image": images["web"]}}
+    state = {"current": {"images": images}, "running": running}
+    asked = Asked(pull=True, pull_is_default=is_default)
+    known = stack_inputs("shop", definition, {}, asked, state).known
+    assert known == {name: images[name] for name in kept}
 
 
 def errors(document, wishes=None, **facts):
