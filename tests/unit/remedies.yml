@@ -51,10 +51,12 @@ docker swarm leave --force:
     - plugins/module_utils/backup/archive_restore.py
     - plugins/module_utils/nodes/plan.py
     - plugins/module_utils/nodes/quorum_recovery.py
+# For hidden_code.py, tests/unit/dialect/test_hidden_code.py runs it and finds the volume's other files.
 cp -a:
   test: "tests/unit/backup/test_archive_plan.py::test_a_restore_never_advises_discarding_the_state_of_a_manager"
   where:
     - plugins/module_utils/backup/archive_restore.py
+    - plugins/module_utils/lint/hidden_code.py
 systemctl stop docker:
   test: "molecule/cluster/tests/test_maintenance.py::test_dockers_data_move_to_another_disk"
 systemctl restart docker:
@@ -98,11 +100,10 @@ systemctl restart docker:
 # In adoption.py it takes nothing away: tests/unit/release/test_adoption_playbook.py obeys it.
 # In node_drain.py it moves tasks off a node; quorum is never forced: tests/unit/nodes/test_modules.py.
 # In data.py it removes nothing: molecule/storage/tests/test_1_guard.py finds the old data afterwards.
-# So does molecule/daily/tests/test_volumes.py for hidden_code.py. In images/request.py it only builds a missing tag.
+# In images/request.py it only builds a missing tag.
 -e force:
   test: "tests/unit/backup/test_archive_plan.py::test_a_backup_with_two_managers_warns_of_the_brief_quorum_loss"
   where:
-    - plugins/module_utils/lint/hidden_code.py
     - plugins/plugin_utils/images/request.py
     - plugins/module_utils/lint/data.py
     - plugins/module_utils/preflight/stacks.py

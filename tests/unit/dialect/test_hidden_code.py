@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import subprocess
 import tarfile
 
 import pytest
@@ -166,6 +167,28 @@ def test_hidden_files_are_an_error_unless_they_are_data_or_get_renewed(
     live = {"image": OLD, "digest": OLD[-71:], "volumes": {target: "shop_files"}}
     found = findings(document, {"web": live}, [f"{target}/{file}"], commands)
     assert [one.level for one in found] == levels
+
+
+def test_the_advised_copy_renews_a_shared_volume_and_keeps_its_other_files(tmp_path):
+    volume = tmp_path / "static"
+    for name, text in {
+        "static/a.css": "old",
+        "static/own": "own",
+        "static.built/a.css": "new",
+    }.items():
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text(text)
+    body = {"image": NEW, "volumes": [f"files:{volume}"]}
+    document = {"services": {"web": body, "proxy": body}, "volumes": {"files": None}}
+    running = {"web": {"image": OLD, "digest": OLD[-71:], "volumes": {str(volume): "shop_files"}}}
+    (found,) = findings(document, running, [f"{volume}/a.css"])
+    command = f"{found.remedy.rpartition('with: ')[2]} true"
+    subprocess.run(["sh", "-c", command], check=True)
+    assert {file.name: file.read_text() for file in volume.iterdir()} == {
+        "a.css": "new",
+        "own": "own",
+    }
+    assert not list(findings(document, running, [f"{volume}/a.css"], command))
 
 
 def test_a_start_script_counts_among_the_commands_for_a_volume(tmp_path):
