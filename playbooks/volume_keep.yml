@@ -1,6 +1,6 @@
 ---
-# ansible-playbook playbooks/volume_keep.yml [-e service=web] [-e path=/app/media]: moves the data in a task's container
-# into volumes. The release stops the service and copies it: see keep_data.yml of the role stack.
+# ansible-playbook playbooks/volume_keep.yml [-e service=web] [-e path=/app/media]: merges the data of tasks and saved
+# copies into volumes. The release stops the services and copies it: see keep_data.yml of the role stack.
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
@@ -13,12 +13,13 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   vars:
-    __kept: "{{ __planned.plan }}"
+    __kept: "{{ __decided.plan }}"
   tasks:
-    - name: Find the data in running and ended tasks
+    - name: Find the data in tasks and saved copies
       monsterstack.swarm._volume_keep:
         state: found
         stack: "{{ __stack }}"
+        node: "{{ item }}"
         services: "{{ [service] if service is defined else [] }}"
         paths: "{{ [lookup('monsterstack.swarm.typed_phrase', 'path')] if path is defined else [] }}"
         to_folder: "{{ to_folder | default('') }}"
@@ -29,19 +30,36 @@
     - name: Plan the volumes
       monsterstack.swarm._project_keep:
         state: planned
-        task: "{{ task | default('') }}"
+        path: "{{ lookup('monsterstack.swarm.typed_phrase', 'path') if path is defined else '' }}"
         found: "{{ dict(__present | zip(__before.results)) }}"
       register: __planned
 
-    - name: Copy the data into unused volumes
+    - name: Compare the files of several sources
       monsterstack.swarm._volume_keep:
-        state: copied
-        copy: "{{ item }}"
-      loop: "{{ __kept.early }}"
-      loop_control: {label: "{{ item.volume }}"}
-      delegate_to: "{{ item.node }}"
+        state: listed
+        node: "{{ item }}"
+        merges: "{{ __planned.compared }}"
+      loop: "{{ __planned.nodes }}"
+      delegate_to: "{{ item }}"
+      register: __listed
 
-    - name: Stop a service that has its volumes already
+    - name: Decide the conflicts
+      monsterstack.swarm._project_keep:
+        state: decided
+        task: "{{ task | default('') }}"
+        plan: "{{ __planned.plan }}"
+        found: "{{ dict(__present | zip(__before.results)) }}"
+        listings: "{{ __listed.results | map(attribute='listings') | list }}"
+      register: __decided
+
+    - name: Save a copy of the data, until the application has a new path for it
+      monsterstack.swarm._container_save:
+        stack: "{{ __stack }}"
+        services: "{{ __kept.services }}"
+      loop: "{{ __present if __kept.advice else [] }}"
+      delegate_to: "{{ item }}"
+
+    - name: Stop the services that have their volumes already
       monsterstack.swarm._volume_keep:
         state: halted
         stack: "{{ __stack }}"
@@ -52,15 +70,16 @@
       monsterstack.swarm._project_keep:
         state: released
         plan: "{{ __kept }}"
-      when: __kept.copies | length > 0 or __kept.advice | length > 0
+      when: __kept.releases or __kept.advice | length > 0
 
     - name: Check the new tasks
-      when: __kept.copies | length > 0 and not ansible_check_mode
+      when: __kept.releases and not ansible_check_mode
       block:
         - name: Look for files at the old paths
           monsterstack.swarm._volume_keep:
             state: found
             stack: "{{ __stack }}"
+            node: "{{ item }}"
             paths: "{{ __kept.moves | list }}"
           loop: "{{ __present if __kept.moves else [] }}"
           delegate_to: "{{ item }}"

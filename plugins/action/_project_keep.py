@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
-from dataclasses import asdict
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, replace
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -14,191 +14,223 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ..module_utils.model.api import Api
+from ..module_utils.model.check_names import VARIABLE as SKIP_CHECKS
 from ..module_utils.model.text import did_you_mean
 from ..module_utils.release import volumes
+from ..module_utils.release.config import KeptData
 from ..module_utils.stackfile import compose, compose_mounts, mounts
-from ..module_utils.stackfile.definition import FILE
-from ..module_utils.volumes import keep_plan
-from ..module_utils.volumes.container_copy import Copy, Filling
-from ..module_utils.volumes.container_data import DATABASE_RULE
-from ..module_utils.volumes.keep_plan import Item, Node, Plan, RejectedError, Request, Service, Task
-from ..plugin_utils.applications.lint import OVERRIDE
+from ..module_utils.volumes import keep_choice, keep_plan
+from ..module_utils.volumes.container_data import DATA_RULE, DATABASE_RULE, disposable_paths
+from ..module_utils.volumes.keep_choice import Dispute
+from ..module_utils.volumes.keep_conflicts import Listing
+from ..module_utils.volumes.keep_model import Node, Plan, RejectedError, Service, Source
+from ..module_utils.volumes.keep_plan import Facts, Request
+from ..plugin_utils.applications import shared_folders
+from ..plugin_utils.applications.data import CERTAIN, OVERRIDE
+from ..plugin_utils.applications.shared_folders import ServiceMounts
 from ..plugin_utils.output import printing, questions
 from ..plugin_utils.preflight.context import Context
+from ..plugin_utils.preflight.skip_checks import skip_checks
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.scaffold import further_run, override_volumes, project
-from ..plugin_utils.scaffold.compose_project import listed_files
 
 WORDS = ("path", "service", "task", "to_folder")
+STATES = ["planned", "decided", "released", "verified"]
 SPEC: dict[str, Any] = {
-    "state": {"type": "str", "choices": ["planned", "released", "verified"], "required": True},
+    "state": {"type": "str", "choices": STATES, "required": True},
     "found": {"type": "dict", "default": {}},
     "task": {"type": "str", "default": ""},
+    "path": {"type": "str", "default": ""},
+    "listings": {"type": "list", "elements": "dict", "default": []},
     "plan": {"type": "dict", "default": {}},
 }
 
 
-def _tasks(found: Mapping[str, Api]) -> list[Task]:
-    return [
-        Task(**{**task, "node": node, "items": [Item(**item) for item in task["items"]]})
-        for node, result in found.items()
-        for task in result["tasks"]
-    ]
-
-
-def _node(result: Api) -> Node:
-    return Node(result["free"], {name: Filling(**one) for name, one in result["filled"].items()})
-
-
-def _plan(data: Api) -> Plan:
-    return Plan(**{**data, **{k: [Copy(**one) for one in data[k]] for k in ("early", "copies")}})
-
-
 class ActionModule(ControllerAction):
-    """Plan on the controller, write the override file, and start the run that releases it."""
+    """Plan on the controller, add the volumes to the stack's files, and start their release."""
 
     spec = SPEC
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         self._context = Context(self._loader, self._templar, task_vars)
         self._stack = self._context.run.stack
-        self._override = Path(os.path.abspath(self._context.stack.folder), OVERRIDE)
+        results = args["found"].values()
+        sources = [Source.from_json(source) for node in results for source in node["sources"]]
         try:
             if args["state"] == "planned":
-                return {
-                    "changed": False,
-                    "plan": asdict(self._planned(args["found"], args["task"])),
-                }
+                return self._planned(args["found"], sources, mounts.normal(args["path"]))
+            plan = Plan.from_json(args["plan"])
+            if args["state"] == "decided":
+                return self._decided(plan, sources, args["listings"], args["task"])
             if args["state"] == "released":
-                return self._released(_plan(args["plan"]))
-            return self._verified(_plan(args["plan"]), _tasks(args["found"]))
+                return self._released(plan, skip_checks(self._templar, task_vars))
+            return self._verified(plan, sources)
         except (AnsibleError, OSError, RejectedError, ValueError) as problem:
             return printing.refuse(self, str(problem))
 
     def _word(self, name: str) -> str:
         return str(self._context.values.get(name) or "")
 
-    def _services(self, manager: Api) -> dict[str, Service]:
-        """Return the services of the stack file that Swarm has."""
-        stack = self._context.stack
+    def _under_compose(self) -> dict[str, ServiceMounts]:
+        """Return the mounts in the user's Compose files. Only an override file drops any."""
+        files = override_volumes.stack_files(self._context.stack)
+        return shared_folders.of_services(files) if OVERRIDE in [f.name for f in files[1:]] else {}
+
+    def _facts(self, found: Mapping[str, Api], sources: Sequence[Source]) -> Facts:
+        stack, manager = self._context.stack, found[str(self._context.hosts.primary)]
         parsed = compose.parse(volumes.prepared(self._stack, self._context.draft, stack.volumes))
-        images = {name: one.image for name, one in parsed.services.items()}
-        return {
+        images = {name: body.image for name, body in parsed.services.items()}
+        under_compose = self._under_compose()
+        services = {
             name: Service(
                 name,
-                compose_mounts.of_service(self._stack, parsed, one),
-                manager["mounted"][name],
-                [other for other in images if other != name and images[other] == one.image],
-                manager["history"],
-                name in manager["halted"],
+                compose_mounts.of_service(self._stack, parsed, body),
+                manager["mounted"].get(name, ()),
+                under_compose.get(name, ServiceMounts()).dropped,
+                [other for other in images if other != name and images[other] == body.image],
+                [*disposable_paths(body.labels), *disposable_paths(body.labels_inside)],
+                can_halt=name in manager["mounted"] and name not in manager["jobs"],
+                is_halted=name in manager["halted"],
             )
-            for name, one in parsed.services.items()
-            if name in manager["mounted"]
+            for name, body in parsed.services.items()
+        }
+        # A service of another profile needs the volume when it is switched on.
+        for name, resting in under_compose.items():
+            declared = [mounts.Mount("bind", point, point) for point in resting.kept]
+            services.setdefault(name, Service(name, declared, (), resting.dropped, can_halt=False))
+        nodes = {name: Node.from_json(result["node"]) for name, result in found.items()}
+        keys = {
+            mounts.volume_name(self._stack, key, body): key for key, body in parsed.volumes.items()
+        }
+        return Facts(services, sources, nodes, keys, manager["history"])
+
+    def _planned(
+        self, found: Mapping[str, Api], sources: Sequence[Source], path: str
+    ) -> dict[str, Any]:
+        facts, name = self._facts(found, sources), self._word("service")
+        if name and name not in facts.services:
+            remedy = did_you_mean(name, facts.services) or f"It has {', '.join(facts.services)}."
+            raise RejectedError(f"service {name}: the stack {self._stack} lacks it. {remedy}")
+        request = Request(self._stack, name, path, mounts.normal(self._word("to_folder")))
+        plan = keep_plan.plan(request, facts)
+        if plan.releases:
+            further_run.check_options()
+            self._new_file(plan)
+        elif not plan.advice:
+            subject = f"the service {name}" if name else self._stack
+            plan.lines.append(f"No task of {subject} has data outside its volumes.")
+        compared = [merge for merge in plan.merges if len(merge.parts) + merge.has_files > 1]
+        return {
+            "changed": False,
+            "plan": asdict(plan),
+            "compared": list(map(asdict, compared)),
+            "nodes": sorted({node for merge in compared for node in (merge.node, *merge.senders)}),
         }
 
-    def _planned(self, found: Mapping[str, Api], task_id: str) -> Plan:
-        services = self._services(found[str(self._context.hosts.primary)])
-        tasks, nodes = _tasks(found), {name: _node(one["node"]) for name, one in found.items()}
-        request = Request(self._stack, task_id, mounts.normal(self._word("to_folder")))
-        named = [
-            task.service for task in tasks if request.task and task.id.startswith(request.task)
-        ]
-        names = named or keep_plan.with_data(services.values(), tasks, nodes)
-        if not (name := self._word("service")) and len(names) > 1:
-            raise RejectedError(
-                f"{', '.join(names)} each have data. Name one with -e service=NAME."
-            )
-        if not (name := name or next(iter(names), "")):
-            printing.say(self._display, f"No task of {self._stack} has data outside its volumes.")
-            return Plan()
-        if name not in services:
-            remedy = did_you_mean(name, services) or f"It runs {', '.join(services) or 'nothing'}."
-            raise RejectedError(
-                f"service {name}: the stack {self._stack} does not run it. {remedy}"
-            )
-        plan = keep_plan.plan(request, services[name], tasks, nodes)
-        if plan.copies:
-            further_run.check_options()
-            self._new_override(plan)
+    def _decided(
+        self, plan: Plan, sources: Sequence[Source], by_node: Sequence[Api], tasks: str
+    ) -> dict[str, Any]:
+        disputes: list[Dispute] = []
+        for merge in plan.merges:
+            texts = [pair for node in by_node for pair in node.get(merge.volume, {}).items()]
+            listings = {source: Listing.from_text(text) for source, text in texts}
+            disputes += keep_choice.disputes_of(merge, listings)
+        # A repeated command may name a source that is merged by now.
+        words = filter(None, tasks.split(",")) if disputes else ()
+        named = keep_choice.named_sources(words, sources)
         printing.say(self._display, plan.lines)
-        if plan.copies and not self._task.check_mode and questions.is_declined(self._display):
+        chosen, unanswered = keep_choice.winners(disputes, named, partial(self._ask, sources))
+        if unanswered:
+            raise RejectedError("\n".join(self._undecided(unanswered, sources, chosen)))
+        if plan.releases and not self._task.check_mode and questions.is_declined(self._display):
             raise RejectedError("Cancelled. Nothing has changed.")
-        return plan
+        merges = [keep_choice.decided(merge, chosen) for merge in plan.merges]
+        return {"changed": False, "plan": asdict(replace(plan, merges=merges))}
 
-    def _new_override(self, plan: Plan) -> str:
-        """Return the override file with the new volumes, or "" if it needs none."""
+    def _ask(self, sources: Sequence[Source], dispute: Dispute) -> str | None:
+        numbered = {str(number): name for number, name in enumerate(dispute.sources, 1)}
+        offers = [f"  {number}: {text}" for number, text in enumerate(dispute.offers(sources), 1)]
+        question = f"Which goes into the volume? The others are set aside. [{'/'.join(numbered)}]"
+        text = "\n".join([dispute.describe(), *offers, question])
+        return numbered.get(questions.choose(self._display, text, numbered) or "")
+
+    def _undecided(
+        self, disputes: Sequence[Dispute], sources: Sequence[Source], proposed: Sequence[str]
+    ) -> list[str]:
+        lines = []
+        for dispute in disputes:
+            lines += [dispute.describe(), *(f"  {text}" for text in dispute.offers(sources))]
+        return [
+            *lines,
+            "Nothing has changed. Name the source whose versions go into the volume. The others "
+            "are set aside, and all other files are merged. For the first of each list, repeat "
+            f"this command with -e task={','.join(proposed)}",
+        ]
+
+    def _new_file(self, plan: Plan) -> tuple[Path, str] | None:
+        """Return the stack's file with the new volumes, or None if it needs none."""
         if not plan.added:
-            return ""
-        # The other services of the image need only the folder that its code now names.
-        to = [copy.folder for copy in plan.copies if copy.entries and copy.stack]
-        shared = {key: folder for key, folder in plan.added.items() if folder in to}
-        wanted = dict.fromkeys(plan.services, shared) | {plan.service: plan.added}
-        reason = f"{FILE} does not list {OVERRIDE}"
-        if self._override in listed_files(self._override.with_name(FILE)):
-            try:
-                return override_volumes.with_volumes(self._override.read_bytes().decode(), wanted)
-            except ValueError as problem:
-                reason = f"{os.path.relpath(self._override)}: {problem}"
-        entries = "; ".join(
-            f"{name}: {key}:{folder}" for name, own in wanted.items() for key, folder in own.items()
-        )
-        raise RejectedError(
-            f"{reason}, so this command cannot add the volumes. Add them to the stack file "
-            f"({entries}). Do not deploy that yourself, but run this command again."
-        )
+            return None
+        try:
+            file = override_volumes.file_to_edit(self._context.stack)
+            return file, override_volumes.with_volumes(file.read_bytes().decode(), plan.added)
+        except ValueError as problem:
+            entries = "; ".join(f"{new.service}: {new.key}:{new.folder}" for new in plan.added)
+            raise RejectedError(
+                f"stack {self._stack}: this command cannot add the volumes to its file, because "
+                f"{problem}. Add them yourself ({entries}). Do not deploy that, but run this "
+                "command again."
+            ) from problem
 
-    def _released(self, plan: Plan) -> dict[str, Any]:
+    def _released(self, plan: Plan, skipped: Sequence[str]) -> dict[str, Any]:
         dry = self._task.check_mode
         if plan.advice:
-            saved = ", ".join(copy.volume for copy in plan.early)
-            copied = f"A copy of its present data {'would be' if dry else 'is'} in {saved}."
-            lines = [plan.advice, "The task is left as it is.", *([copied] if saved else [])]
-            return printing.refuse(self, lines)
-        if text := self._new_override(plan):
+            return printing.refuse(self, [*plan.advice, "The tasks are left as they are."])
+        if edit := self._new_file(plan):
+            file, text = edit
             if not dry:
-                project.rewrite(self._override, project.File(text.encode))
+                project.rewrite(file, project.File(text.encode))
             verb = "would change" if dry else "changed"
-            printing.say(self._display, f"{verb} {os.path.relpath(self._override)}")
-        if not (dry or self._release(plan)):
+            printing.say(self._display, f"{verb} {os.path.relpath(file)}")
+        if not (dry or self._release(plan, skipped)):
             raise RejectedError(
-                f"The release failed, and no data is deleted. If {plan.service} was stopped, it "
-                "stays so, or runs again without that data. Fix the cause above, and repeat this "
-                f"command with -e task={plan.copies[0].task[:12]}. Do not deploy meanwhile."
+                "The release failed, and no data is deleted. A service that was stopped stays so, "
+                "or runs again without that data. Fix the cause above, and repeat this command. "
+                "Do not deploy meanwhile."
             )
         return {"changed": True}
 
-    def _release(self, plan: Plan) -> bool:
-        rules = self._context.stack.lint
-        paths = [path for copy in plan.copies for path in copy.entries or [copy.folder]]
-        inputs: dict[str, Any] = {
-            "stack_kept": asdict(plan.for_release()),
-            "stack_copied_paths": dict.fromkeys(plan.services, paths),
-            # This run cannot ask, so the database of another service must reject it.
-            "stack_lint_rules": {**rules, "errors": [*rules.get("errors", ()), DATABASE_RULE]},
-        }
+    def _release(self, plan: Plan, skipped: Sequence[str]) -> bool:
+        kept = KeptData(plan.moved, plan.services, plan.moves, list(map(asdict, plan.merges)))
+        inputs: dict[str, Any] = {"stack_kept": asdict(kept), "stack_copied_paths": plan.copied}
+        # Only a changed path needs the edited sources.
+        builds = bool(plan.moves or self._word("to_folder") or self._word("tag"))
+        # The running images lack the other dropped folders already.
+        passed = [*skipped, *([] if builds else [CERTAIN])]
         return further_run.run(
             "rolling_update",
             partial(printing.say, self._display, quoted=True),
             values=self._context.values,
             own=[*WORDS, *inputs],
             stack=self._stack,
-            # Only a changed path needs the edited sources.
-            build=str(bool(plan.moves or self._word("tag"))).lower(),
+            build=str(builds).lower(),
             pull="false",
             probe="false",
-            **inputs,
+            **({SKIP_CHECKS: ",".join(passed)} if passed else {}) | inputs,
         )
 
-    def _verified(self, plan: Plan, tasks: list[Task]) -> dict[str, Any]:
-        new = [task for task in tasks if not task.ended and task.service in plan.services]
-        if stale := sorted({one.path for task in new for one in task.items} & set(plan.moves)):
+    def _verified(self, plan: Plan, sources: Sequence[Source]) -> dict[str, Any]:
+        new = [source for source in sources if not source.ended and source.service in plan.services]
+        stale = [(task, item) for task in new for item in task.items if item.path in plan.moves]
+        for task, item in stale:
             raise RejectedError(
-                f"service {plan.service}: it still writes to {stale[0]}, and does not use the kept "
-                f"data in {plan.moves[stale[0]]}. Change that path in the application. Then deploy "
-                f"with -e skip_checks={DATABASE_RULE}, which discards what it writes until then."
+                f"service {task.service}: it still writes to {item.path}, and does not use the "
+                f"kept data in {plan.moves[item.path]}. Change that path in the application. Then "
+                f"deploy with -e skip_checks={DATABASE_RULE},{DATA_RULE}, which discards what it "
+                "writes until then."
             )
-        kept = ", ".join(copy.volume for copy in plan.copies if copy.stack)
-        lines = [f"service {plan.service}: its data is in {kept}."]
+        kept = ", ".join(merge.volume for merge in plan.merges)
+        lines = [f"stack {self._stack}: the data is in {kept}."] if kept else []
         return printing.say(
             self._display, [*lines, "Commit the changed files: every later deploy needs them."]
         )

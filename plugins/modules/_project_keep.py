@@ -6,28 +6,39 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _project_keep
-short_description: "[PRIVATE] Add volumes for the data in a task's container, and release them"
+short_description: "[PRIVATE] Add volumes for the data in containers, and release them"
 description:
-  - The release stops the service and copies the data.
+  - The release stops the services and merges the data.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private
 options:
   state:
-    description: V(planned) returns the C(plan), and rejects what cannot work. V(verified) fails if
-      the new task still writes to a path that has moved.
+    description: V(planned) returns the C(plan), and rejects what cannot work. It also returns the
+      merges whose sources must be C(compared), and their C(nodes). V(decided) returns the C(plan)
+      with the winners of the conflicts. V(verified) fails if the new task still writes to a path
+      that has moved.
     type: str
-    choices: [planned, released, verified]
+    choices: [planned, decided, released, verified]
     required: true
   found:
     description: The results of P(monsterstack.swarm._volume_keep#module), by node.
     type: dict
     default: {}
   task:
-    description: The start of the ID of the task whose data to keep.
+    description: The starts of the IDs of the sources that win conflicts, separated by commas.
     type: str
     default: ""
+  path:
+    description: The path that the user has named.
+    type: str
+    default: ""
+  listings:
+    description: Each node's listings of the compared sources.
+    type: list
+    elements: dict
+    default: []
   plan:
-    description: The result of V(planned).
+    description: The result of V(planned) or V(decided).
     type: dict
     default: {}
 """

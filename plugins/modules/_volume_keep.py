@@ -6,20 +6,25 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _volume_keep
-short_description: "[PRIVATE] Copy data from the containers of tasks into volumes"
+short_description: "[PRIVATE] Merge the data of tasks and saved copies into volumes"
 description:
-  - V(found) returns the node's C(tasks) with data and the C(node) itself, as
-    module_utils/volumes/keep_plan.py defines them. A manager adds the task C(history) limit, and
-    the volumes that are C(mounted) by service, and the C(halted) services.
+  - V(found) returns the node's C(sources) and the C(node) itself, as
+    module_utils/volumes/keep_model.py defines them. A manager adds the task C(history) limit, the
+    volumes that are C(mounted) by service, the C(halted) services and the C(jobs).
+  - V(listed) returns the C(listings) of the node's sources, by volume.
+  - V(placed) returns the C(merges) with the nodes that have the volumes' pins, all C(nodes) that
+    take part, and the C(transfers) between them.
+  - V(exported) copies the node's sources into scratch volumes, and V(merged) moves those into the
+    volumes. V(cleaned) removes the scratch volumes and the merged saved copies.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
 options:
   state:
-    description: V(halted) runs on a manager. The tasks of O(services) end, and their containers
-      stay.
+    description: V(placed) and V(halted) run on a manager. With V(halted), the tasks of O(services)
+      end, and their containers stay.
     type: str
-    choices: [found, halted, copied]
+    choices: [found, listed, placed, halted, exported, merged, cleaned]
     required: true
   stack:
     description: Name of the stack.
@@ -39,9 +44,19 @@ options:
     description: The folder for files that lie among the sources.
     type: str
     default: ""
-  copy:
-    description: With V(copied), C(Copy) of module_utils/volumes/container_copy.py.
+  node:
+    description: This node's name in the inventory.
+    type: str
+    default: ""
+  merges:
+    description: Each is a C(Merge).
+    type: list
+    elements: dict
+    default: []
+  hosts:
+    description: With V(placed), the nodes' names in the inventory by those in Swarm.
     type: dict
+    default: {}
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
@@ -51,7 +66,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import tarfile
 import time
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -73,10 +88,11 @@ from ..module_utils.model.task_presence import still_there
 from ..module_utils.release import halt
 from ..module_utils.release.services import wait
 from ..module_utils.stackfile import mounts
-from ..module_utils.volumes import container_copy, keep_facts
-from ..module_utils.volumes.keep_plan import RejectedError
+from ..module_utils.volumes import keep_facts, keep_merge, keep_plan
+from ..module_utils.volumes.keep_model import Merge, RejectedError
 
 STOP_SECONDS = 900
+STATES = ["found", "listed", "placed", "halted", "exported", "merged", "cleaned"]
 
 
 def services_of(engine: Engine, stack: str) -> dict[str, Api]:
@@ -87,15 +103,46 @@ def services_of(engine: Engine, stack: str) -> dict[str, Api]:
 def find(engine: Engine, params: Api) -> dict[str, Any]:
     stack, service = params["stack"], next(iter(params["services"]), "")
     paths = [mounts.normal(path) for path in params["paths"]]
-    tasks = keep_facts.tasks_of(engine, stack, service, paths, mounts.normal(params["to_folder"]))
-    found = {"tasks": list(map(asdict, tasks)), "node": asdict(keep_facts.node_of(engine))}
+    to_folder = mounts.normal(params["to_folder"])
+    search = keep_facts.Search(stack, params["node"], service, paths, to_folder)
+    sources = keep_facts.sources_of(engine, search)
+    found = {"sources": list(map(asdict, sources)), "node": asdict(keep_facts.node_of(engine))}
     if not (swarm := engine.get("/info")["Swarm"].get("Cluster")):
         return found
     specs = {name: one["Spec"] for name, one in services_of(engine, stack).items()}
     mounted = {name: [one.name for one in mounts.of_spec(spec)] for name, spec in specs.items()}
     halted = [name for name, spec in specs.items() if stopped.is_halted(spec)]
     history = swarm["Spec"]["Orchestration"].get("TaskHistoryRetentionLimit", 0)
-    return {**found, "mounted": mounted, "halted": halted, "history": history}
+    jobs = [name for name, spec in specs.items() if any("Job" in mode for mode in spec["Mode"])]
+    return {**found, "mounted": mounted, "halted": halted, "jobs": jobs, "history": history}
+
+
+def place(engine: Engine, merges: list[Merge], hosts: Api) -> dict[str, Any]:
+    pinned = {
+        label.removeprefix(mounts.PIN): node["Description"]["Hostname"]
+        for node in engine.get("/nodes")
+        for label in node["Spec"].get("Labels") or {}
+        if label.startswith(mounts.PIN)
+    }
+    placed = []
+    for merge in merges:
+        holder = pinned.get(merge.volume)
+        if holder and holder not in hosts:
+            raise RejectedError(f"{holder} gets {merge.volume}, so it must be in the inventory.")
+        placed.append(replace(merge, node=hosts[holder]) if holder else merge)
+    return {
+        "merges": list(map(asdict, placed)),
+        "nodes": sorted({node for merge in placed for node in (merge.node, *merge.senders)}),
+        "transfers": list(map(asdict, keep_plan.transfers(placed))),
+    }
+
+
+def list_sources(engine: Engine, merges: list[Merge], node: str) -> dict[str, dict[str, str]]:
+    listings = {merge.volume: keep_merge.listings_of(engine, merge, node) for merge in merges}
+    return {
+        volume: {source: listing.to_text() for source, listing in own.items()}
+        for volume, own in listings.items()
+    }
 
 
 def stop(engine: Engine, params: Api) -> bool:
@@ -116,29 +163,42 @@ def stop(engine: Engine, params: Api) -> bool:
 
 
 def run(engine: Engine, params: Api, dry: bool) -> dict[str, Any]:
-    if params["state"] == "found":
+    state, node = params["state"], params["node"]
+    merges = [Merge.from_json(merge) for merge in params["merges"]]
+    if state == "found":
         return {"changed": False, **find(engine, params)}
+    if state == "listed":
+        return {"changed": False, "listings": list_sources(engine, merges, node)}
+    if state == "placed":
+        return {"changed": False, **place(engine, merges, params["hosts"])}
     if dry:
         return {"changed": True}
-    if params["state"] == "halted":
+    if state == "halted":
         return {"changed": stop(engine, params)}
-    copy = container_copy.Copy(**params["copy"])
-    progress.event(f"copying into the volume {copy.volume}")
-    aside = container_copy.fill(engine, copy)
-    lines = [f"volume {copy.volume}: its earlier data is set aside in {aside}."] if aside else []
-    return {"changed": aside is not None, "lines": lines}
+    if state == "cleaned":
+        return {"changed": True, "lines": keep_merge.clean_up(engine, merges, node)}
+    lines = []
+    for merge in merges:
+        if state == "exported":
+            progress.event(f"copying the files for the volume {merge.volume}")
+            keep_merge.export(engine, merge, node)
+        else:
+            lines += keep_merge.fill(engine, params["stack"], merge)
+    return {"changed": True, "lines": lines}
 
 
 def main() -> None:
     names = {"type": "list", "elements": "str", "default": []}
     module = AnsibleModule(
         argument_spec={
-            "state": {"type": "str", "choices": ["found", "halted", "copied"], "required": True},
+            "state": {"type": "str", "choices": STATES, "required": True},
             "stack": {"type": "str", "default": ""},
             "services": names,
             "paths": names,
             "to_folder": {"type": "str", "default": ""},
-            "copy": {"type": "dict"},
+            "node": {"type": "str", "default": ""},
+            "merges": {"type": "list", "elements": "dict", "default": []},
+            "hosts": {"type": "dict", "default": {}},
             "lock_owner": {"type": "dict"},
             **ENGINE_OPTIONS,
         },
@@ -146,7 +206,8 @@ def main() -> None:
     )
     problems = (BackupError, EngineError, LockLostError, OSError, RejectedError, tarfile.TarError)
     try:
-        engine = Engine(module.params["docker_host"])
+        # Removing a volume takes as long as its files need.
+        engine = Engine(module.params["docker_host"], timeout=600)
         module.exit_json(**run(engine, module.params, module.check_mode))
     except problems as problem:
         module.fail_json(msg=str(problem))

@@ -50,7 +50,7 @@ def rejections(
         f"{name}: it was stopped to copy its data into a volume, and that command did not finish. "
         f"Repeat it with the same options: {COMMAND} -e stack={stack} -e service={name}"
         for name, service in running.items()
-        if service.get("halted") and name not in copied and not config.force
+        if service.get("halted") and name not in copied
     ]
     if not (kept and kept.moves):
         return found
@@ -58,7 +58,7 @@ def rejections(
     is_told = "image" in change.get("reasons", ()) or any(
         not key.startswith(_OF_THE_VOLUME) for key in change.get("changes", ())
     )
-    if not (is_told or running[kept.service].get("halted")):
+    if not (is_told or running.get(kept.service, {}).get("halted")):
         found.append(
             f"{kept.service}: its image and its settings are unchanged, so it would not find "
             f"{', '.join(kept.moves)}. Change the path in the application first."

@@ -1,18 +1,19 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Add volumes to an override file, and keep the rest of its text as it is."""
+"""Add volumes to a stack file or an override file, and keep the rest of its text as it is."""
 
 from __future__ import annotations
 
 import json
 import os
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 import yaml
 
+from ...module_utils.volumes.keep_model import Addition
 from ..applications.data import OVERRIDE
 from ..release.resolved_stack import ResolvedStack
 from .server_override import yaml_key
@@ -32,31 +33,32 @@ def file_to_edit(stack: ResolvedStack) -> Path:
     return next((file for file in files if file.name == OVERRIDE), files[-1])
 
 
-def with_volumes(text: str, mounts: Mapping[str, Mapping[str, str]]) -> str:
-    """Return the text with more volumes. `mounts` has each service's mount points by volume.
+def with_volumes(text: str, additions: Sequence[Addition]) -> str:
+    """Return the text with more mounts and their volumes.
 
     Raises ValueError if the file's form defeats the edit.
     """
     with suppress(yaml.YAMLError, LookupError, TypeError, AttributeError):
         expected = yaml.load(text, yaml.BaseLoader)
-        for service, own in mounts.items():
-            for volume, folder in own.items():
-                entry = f"{volume}:{folder.replace('$', '$$')}"
-                entry_or_long = entry if ":" not in folder else _long(volume, folder)
-                text = with_entry(text, ("services", service, "volumes"), [entry_or_long])
-                _section(expected, "services", service).setdefault("volumes", []).append(
-                    entry_or_long
-                )
-                if volume not in _section(expected, "volumes"):
-                    text = with_entry(text, ("volumes", volume), {})
-                    expected["volumes"][volume] = {}
+        for addition in additions:
+            entry = _entry(addition)
+            text = with_entry(text, ("services", addition.service, "volumes"), [entry])
+            service = _section(expected, "services", addition.service)
+            service["volumes"] = [*(service.get("volumes") or ()), entry]
+            if addition.key not in _section(expected, "volumes"):
+                text = with_entry(text, ("volumes", addition.key), {})
+                expected["volumes"][addition.key] = {}
         if yaml.load(text, yaml.BaseLoader) == expected:
             return text
     raise ValueError("it is not written as plain blocks of lines")
 
 
-def _long(volume: str, folder: str) -> dict[str, str]:
-    return {"type": "volume", "source": volume, "target": folder.replace("$", "$$")}
+def _entry(addition: Addition) -> str | dict[str, str]:
+    folder = addition.folder.replace("$", "$$")
+    if ":" not in folder:
+        return f"{addition.key}:{folder}{':ro' * addition.read_only}"
+    mode = {"read_only": "true"} if addition.read_only else {}
+    return {"type": "volume", "source": addition.key, "target": folder, **mode}
 
 
 def _section(document: dict[str, Any], *keys: str) -> dict[str, Any]:

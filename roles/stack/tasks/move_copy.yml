@@ -1,20 +1,8 @@
 ---
-- name: Copy | Install rsync with apt
-  ansible.builtin.apt:
-    name: rsync
-    update_cache: true
-    install_recommends: false
-    lock_timeout: 600
-  loop: "{{ __stack_measured.results | selectattr('installer', 'equalto', 'apt') | map(attribute='item') }}"
-  delegate_to: "{{ stack_nodes[item] }}"
-
-- name: Copy | Install rsync with dnf
-  ansible.builtin.dnf:
-    name: rsync
-    use_backend: dnf4
-    lock_timeout: 600
-  loop: "{{ __stack_measured.results | selectattr('installer', 'equalto', 'dnf') | map(attribute='item') }}"
-  delegate_to: "{{ stack_nodes[item] }}"
+- name: Copy | Install rsync
+  ansible.builtin.import_tasks: rsync.yml
+  vars:
+    __stack_rsync_hosts: "{{ stack_nodes }}"
 
 - name: Copy | Copy, stop, copy the rest, verify
   block:

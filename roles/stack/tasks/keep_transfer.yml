@@ -1,0 +1,44 @@
+---
+# Sends the scratch volume of __stack_transfer to another node, as a move sends a volume.
+- name: Keep transfer | Send the files
+  vars:
+    __stack_copies: [{source: "{{ __stack_transfer.volume }}", target: "{{ __stack_transfer.volume }}"}]
+  block:
+    - name: Keep transfer | Create a network for the two nodes
+      community.docker.docker_network:
+        name: "{{ __stack_move_network }}"
+        driver: overlay
+        attachable: true
+        driver_options: "{{ {'encrypted': 'true'} if stack_plan.request.config.cluster.encryption | default(true) else {} }}"
+
+    - name: Keep transfer | Serve the files
+      monsterstack.swarm._volume_copy:
+        state: served
+        copies: "{{ __stack_copies }}"
+      delegate_to: "{{ __stack_transfer.sender }}"
+      register: __stack_served
+
+    - name: Keep transfer | Copy the files, and verify them
+      monsterstack.swarm._volume_copy:
+        state: "{{ item }}"
+        copies: "{{ __stack_copies }}"
+        address: "{{ __stack_served.address }}"
+        size: "{{ __stack_transfer.size }}"
+      loop: [copied, completed]
+      delegate_to: "{{ __stack_transfer.receiver }}"
+  always:
+    - name: Keep transfer | Remove the containers
+      monsterstack.swarm._volume_copy:
+        state: cleaned
+      loop: ["{{ __stack_transfer.sender }}", "{{ __stack_transfer.receiver }}"]
+      delegate_to: "{{ item }}"
+
+    # Swarm counts the containers for a moment after they have gone.
+    - name: Keep transfer | Remove the network
+      community.docker.docker_network:
+        name: "{{ __stack_move_network }}"
+        state: absent
+      register: __stack_unplugged
+      until: __stack_unplugged is success
+      retries: 15
+      delay: 2
