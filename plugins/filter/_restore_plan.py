@@ -13,11 +13,13 @@ description:
 """
 
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 from ..module_utils.backup import restores
+from ..module_utils.volumes import saved_restore
 
 
 class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"_restore_plan": restores.plan_from_results}
+        return {"_restore_plan": partial(restores.plan_from_results, planner=saved_restore.plan)}

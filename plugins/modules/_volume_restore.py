@@ -107,7 +107,7 @@ from ..module_utils.engine import commands, progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
 from ..module_utils.model.api import Api
 from ..module_utils.stackfile import mounts
-from ..module_utils.volumes import folders, import_source
+from ..module_utils.volumes import folders, import_source, saved_copies
 from ..module_utils.volumes.data_folders import (
     MARK,
     SIDE_FILES,
@@ -349,7 +349,8 @@ def replace(engine: Engine, wanted: Api) -> None:
     mark.write_text(json.dumps({"name": name, "source": wanted["source"], "time": time.time()}))
     unfinished.unlink()
     command("sync", "-f", str(mark))
-    if wanted.get("imported") and not any(aside.iterdir()):
+    is_saved_copy = volume and saved_copies.LABEL in (volume.get("Labels") or {})
+    if (wanted.get("imported") or is_saved_copy) and not any(aside.iterdir()):
         engine.delete(f"/volumes/{wanted['aside']}")
 
 

@@ -11,7 +11,7 @@ import calendar
 import math
 import re
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -260,7 +260,7 @@ def plan(
     if problem := _cluster_error(request, sources):
         result.errors.append(problem)
         return result
-    by_id, sources = _is_id(request.snapshot, sources), _selected(request, sources)
+    by_id, sources = _is_id(request.snapshot, sources), selected(request, sources)
     copies = {
         name: [one for one in sources if plain_name(name) in (plain_name(one.volume), one.path)]
         for name in chosen
@@ -312,7 +312,7 @@ def _cluster_error(request: Request, sources: Sequence[Source]) -> str:
     )
 
 
-def _selected(request: Request, sources: Sequence[Source]) -> list[Source]:
+def selected(request: Request, sources: Sequence[Source]) -> list[Source]:
     """Return the sources that the extra variables snapshot and from_cluster allow."""
     allowed = [one for one in sources if is_of(one, request.from_cluster, request.cluster)]
     if _is_id(request.snapshot, sources):
@@ -488,6 +488,7 @@ def plan_from_results(
     found: Api,
     snapshots: Sequence[Api],
     archives: Sequence[Api],
+    planner: Callable[..., Plan] = plan,
 ) -> dict[str, Any]:
     """Return the restore plan as a dictionary, from the results that the playbook registered."""
     nodes = [
@@ -517,4 +518,4 @@ def plan_from_results(
     ]
     sources += archived(archives)
     # Not asdict: it cannot copy the lists and dictionaries that Ansible passes in.
-    return vars(plan(Request(**request), volumes, nodes, sources))
+    return vars(planner(Request(**request), volumes, nodes, sources))

@@ -9,11 +9,11 @@ from collections.abc import Sequence
 from pathlib import Path
 from urllib.parse import quote
 
+from . import outside_volumes
 from .engine import docker
 from .hooks import finish, hooked, stack_settings
 from .left_out import left_out
 from .lineage import lineage_tags
-from .outside_volumes import outside_volumes
 from .places import is_data, is_kernels, readable
 from .repository import ABSENT, SHARED_HOST, TAG, Repository, Snapshot, newest_of
 from .saving import save
@@ -155,7 +155,7 @@ def backup(repository: Repository, lines: list[str], errors: list[str]) -> None:
             lines.append(f"{volume.name}: {outcome}")
         except (BackupError, OSError) as error:
             errors.append(f"{volume.name}: {error}")
-    report_absent(repository, snapshots, folders | {one["Name"] for one in listed})
+    outside = outside_volumes.back_up(repository, listed, lines, errors)
+    report_absent(repository, snapshots, folders | outside | {one["Name"] for one in listed})
     gaps = left_out(config, seconds=120)
     lines += [f"{one.name}: left out: {one.problem}. {one.remedy}" for one in gaps]
-    lines += outside_volumes()

@@ -19,6 +19,7 @@ from .capacity import (
 from .dumps import doubt, restore
 from .engine import docker
 from .repository import Repository, Snapshot, newest_of
+from .restored_copies import backup_name
 from .snapshot import wrapped
 from .system import BackupError
 from .volumes import is_path
@@ -75,7 +76,9 @@ def drill(repository: Repository, lines: list[str], errors: list[str]) -> None:
     here = {one["Name"] for one in docker("GET", "/volumes")["Volumes"] or ()}
     for snapshot in newest_of(repository.snapshots()):
         if snapshot.node != platform.node() or not (
-            snapshot.volume in here or is_path(snapshot.volume)
+            snapshot.volume in here
+            or is_path(snapshot.volume)
+            or snapshot.volume == backup_name(snapshot.stack)
         ):
             continue
         name = f"{snapshot.volume}: snapshot {snapshot.id[:8]}"

@@ -9,6 +9,7 @@ import socket
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
+from urllib.parse import urlencode
 
 from .system import ROOT, BackupError, Json
 
@@ -46,6 +47,23 @@ def docker(method: str, path: str, body: Json | None = None, seconds: float = 12
         raise BackupError(f"Docker does not respond to {path}: {error}") from error
     finally:
         connection.close()
+
+
+def archive(container: str, path: str) -> http.client.HTTPResponse | None:
+    """Return the tar stream of a path in a container, or None if it has no such path."""
+    connection = Connection("localhost", timeout=600)
+    try:
+        target = f"/containers/{container}/archive?{urlencode({'path': path})}"
+        connection.request("GET", target, headers={"Connection": "close"})
+        response = connection.getresponse()
+        if response.status < 400:
+            return response
+        message = response.read().decode(errors="replace").strip()
+    except (OSError, http.client.HTTPException) as error:
+        raise BackupError(f"Docker does not send {path}: {error}") from error
+    if response.status == 404 and "No such container" not in message:
+        return None
+    raise BackupError(f"Docker: {message}")
 
 
 def stream(

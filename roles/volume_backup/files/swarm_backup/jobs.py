@@ -14,6 +14,7 @@ from .drill import DRILL_VOLUME, drill
 from .dumps import discard
 from .engine import docker
 from .hooks import finish
+from .outside_volumes import STAGING_VOLUME
 from .prune import prune
 from .repository import Repository
 from .system import LOCK_SECONDS, ROOT, STATE, BackupError, load, write
@@ -87,7 +88,8 @@ def clean_up(repository: Repository) -> list[str]:
                 record(job, running=False, lines=[], errors=[f"The {job} was interrupted."])
         if killed:
             discard()
-            docker("DELETE", f"/volumes/{DRILL_VOLUME}", seconds=LOCK_SECONDS)
+            for volume in (DRILL_VOLUME, STAGING_VOLUME):
+                docker("DELETE", f"/volumes/{volume}", seconds=LOCK_SECONDS)
             # Other nodes would take half an hour to see that its lock is stale.
             repository.run("unlock", seconds=repository.config["connect_timeout"])
     return []

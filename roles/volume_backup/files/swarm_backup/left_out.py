@@ -97,7 +97,7 @@ def left_out(config: Json, seconds: float = LOOK_SECONDS) -> list[LeftOut]:
         if anonymous:
             # Images declare volumes that nothing ever writes to.
             if use.task and volume and not is_empty(volume["Mountpoint"]):
-                problem = "this anonymous volume is in no backup, and each new task gets a new one"
+                problem = "each new task gets this anonymous volume anew, and no restore fills it"
                 found.append(
                     LeftOut(name, problem, f"To keep it, mount a named volume there. {ignore}")
                 )

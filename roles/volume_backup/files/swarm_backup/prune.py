@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from .engine import STACK, docker
 from .lineage import awaited
 from .repository import ABSENT, TAG, Absence, Listing, Repository, Snapshot, newest_of
+from .restored_copies import backup_name
 from .system import STATE, BackupError, load, seconds_of, write
 from .volumes import SYSTEM, is_path, matches, normal, plain_name
 
@@ -44,7 +45,9 @@ def removed(
         name, is_own = plain_name(last.volume), last.cluster == swarm.cluster
         report = absences.get(last.node) if is_own else None
         deleted = bool(report and report.time >= last.time and last.volume in report.volumes)
-        needed = is_mounted(last, swarm) or (last.stack in swarm.stacks and not deleted)
+        # No service waits for the files that the tasks of a lost node had outside their volumes.
+        is_awaited = last.stack in swarm.stacks and last.volume != backup_name(last.stack)
+        needed = is_mounted(last, swarm) or (is_awaited and not deleted)
         replaced = last not in waiting and any(
             plain_name(one.volume) == name and one.used > last.used
             for one in newest

@@ -155,10 +155,11 @@ def _copy_still(database: Path, copy: Path) -> bool:
     return _base(database) == before
 
 
-def copy_of(database: Path, copy: Path, is_remote: bool) -> bool:
+def copy_of(database: Path, copy: Path, is_remote: bool, can_lock: bool = True) -> bool:
     """Make one file with the committed data, and the database's owner and mode.
 
     With `is_remote` its users may run on another node, whose WAL index this one cannot share.
+    Without `can_lock`, the copy is repeated until no write has overlapped it.
     Return False if the database was deleted. Raises BackupError, OSError.
     """
     end, problem = time.monotonic() + COPY_WAIT, "it changes all the time"
@@ -172,7 +173,8 @@ def copy_of(database: Path, copy: Path, is_remote: bool) -> bool:
             owner = database.stat()
             # Without its index, a database in WAL mode is unused, or has an exclusive user.
             is_open = os.path.exists(f"{database}-shm") and not is_remote
-            if not _copy(database, copy, is_open or _header(database)[WAL_FLAG] == b"\1"):
+            locks = can_lock and (is_open or _header(database)[WAL_FLAG] == b"\1")
+            if not _copy(database, copy, locks):
                 continue
             settle(copy)
             os.chown(copy, owner.st_uid, owner.st_gid, follow_symlinks=False)
