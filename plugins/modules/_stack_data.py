@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _stack_data
-short_description: "[PRIVATE] Pin volumes to nodes, and create folders on the shared storage"
+short_description: "[PRIVATE] Pin and create volumes, and create folders on the shared storage"
 description:
   - Runs on a manager. Each label ends up on exactly one node, and is never on two.
 extends_documentation_fragment:
@@ -22,11 +22,17 @@ options:
     type: list
     elements: str
     default: []
+  volumes:
+    description: The labels of new volumes by their names. This option works on any node. It
+      creates the volumes there, and lets every user of a container write to those that are unused.
+    type: dict
+    default: {}
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import os
+import stat
 from collections.abc import Mapping
 from functools import partial
 from typing import Any
@@ -37,6 +43,7 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.specs import update
 from ..module_utils.model.nodes import GIVEN_UP
 from ..module_utils.volumes import folders
+from ..module_utils.volumes.data_folders import is_plain
 
 
 def relabelled(node_id: str, pins: Mapping[str, str], spec: dict[str, Any]) -> dict[str, Any]:
@@ -66,11 +73,29 @@ def create(paths: list[str], dry: bool) -> bool:
     return bool(missing)
 
 
+def open_volumes(engine: Engine, volumes: Mapping[str, Any]) -> bool:
+    """Create the volumes, and open those that are as Docker made them. Return whether any was."""
+    changed = False
+    for name, labels in volumes.items():
+        wanted = {"Name": name, "Labels": labels}
+        volume = engine.find(f"/volumes/{name}") or engine.post("/volumes/create", wanted)
+        if volume["Driver"] == "local" and is_plain(volume):
+            data = volume["Mountpoint"]
+            status = os.stat(data)
+            if (status.st_uid, stat.S_IMODE(status.st_mode)) == (0, 0o755) and folders.is_empty(
+                data
+            ):
+                os.chmod(data, 0o777)
+                changed = True
+    return changed
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "labels": {"type": "dict", "default": {}},
             "folders": {"type": "list", "elements": "str", "default": []},
+            "volumes": {"type": "dict", "default": {}},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,
@@ -86,7 +111,12 @@ def main() -> None:
         )
     except EngineError as problem:
         module.fail_json(msg=f"the pins cannot be set: {problem}")
-    module.exit_json(changed=created or moved)
+    volumes = {} if dry else module.params["volumes"]
+    try:
+        opened = bool(volumes) and open_volumes(Engine(module.params["docker_host"]), volumes)
+    except (EngineError, OSError) as problem:
+        module.fail_json(msg=f"{', '.join(volumes)} cannot be made writable: {problem}")
+    module.exit_json(changed=created or moved or opened)
 
 
 if __name__ == "__main__":
