@@ -257,7 +257,10 @@ def describe(
     if not findings:
         paths = [Path(folder, file) for file in plain.files]
         known_values = plain_stacks.values_of(folder, definition, values, stored)
-        copies = {Path(os.path.normpath(stored.root / k)): v for k, v in stored.texts.items()}
+        copies = {
+            Path(os.path.normpath(stored.root / key)): text.encode().decode("utf-8-sig")
+            for key, text in stored.texts.items()
+        }
         plain.read.remarks += application_lint.check(paths, definition, known_values, copies)
         entry = entry_of(name, templar)
         if entry.folder != name and entry.folder not in {one.name for one in bundled.STACKS}:

@@ -147,7 +147,7 @@ def listed(dotenv: EnvFile, named: Iterable[EnvFile]) -> list[EnvFile]:
 def mounted_file(path: Path, stored: Stored) -> EnvFile:
     """Describe a file that a service mounts. Its content shows whether it is an env file."""
     with suppress(OSError, ValueError):
-        if env_text.is_env_file(path.name, stored.read(path).decode()):
+        if env_text.is_env_file(path.name, stored.read(path).decode("utf-8-sig")):
             return EnvFile(path, Format.DOTENV)
     return EnvFile(path, Format.TEXT)
 

@@ -105,7 +105,8 @@ def _rendered(loader: DataLoader, templar: Templar, stack: ResolvedStack, name: 
 def _names(stack: Rendered) -> set[str]:
     """Return the variables of a stack's .env. Raises OSError and ValueError."""
     dotenv = stack.plain.env_files[0]
-    text = stack.stored.read(dotenv.path).decode() if stack.stored.is_file(dotenv.path) else ""
+    content = stack.stored.read(dotenv.path) if stack.stored.is_file(dotenv.path) else b""
+    text = content.decode("utf-8-sig")
     return set(env_text.templates(text, dotenv.format))
 
 
