@@ -26,6 +26,7 @@ from . import (
     first_content,
     lost_variables,
     neighbours,
+    new_volumes,
     runner,
     swarmkit,
 )
@@ -263,5 +264,7 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     if said is not None:
         steps: dict[str, Any] = {"labels": prepared.labels, "folders": prepared.folders}
         steps["seeds"] = [dataclasses.asdict(seed) for seed in seeded.seeds]
+        new = new_volumes.of_release(release, prepared.nodes)
+        steps["volumes"] = list(map(dataclasses.asdict, new))
         result["prepare"] = {name: value for name, value in steps.items() if value}
     return result

@@ -48,6 +48,13 @@
     loop_var: __stack_seed
     label: "{{ __stack_seed.volume }}"
 
+- name: Prepare | Make the new volumes writable
+  monsterstack.swarm._stack_data:
+    volumes: "{{ item.labels }}"
+  loop: "{{ stack_plan.work.prepare.data.volumes | default([]) | selectattr('node', 'in', stack_plan.request.config.nodes) | list }}"
+  loop_control: {label: "{{ item.node }}"}
+  delegate_to: "{{ stack_plan.request.config.nodes[item.node] }}"
+
 - name: Prepare | Remove what a failed release left in the way
   monsterstack.swarm._stack_obstacles:
     stack: "{{ stack_plan.work.stack }}"
