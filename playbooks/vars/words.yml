@@ -419,7 +419,7 @@ words:
       restart.yml: the service to restart; by default all, one at a time
       scale.yml: the service to scale
       stats.yml: the service to measure; by default all
-      volume_keep.yml: the service; by default the only one with data outside its volumes
+      volume_keep.yml: the service; by default all that have data outside their volumes
     playbooks: [add.yml, exec.yml, init.yml, logs.yml, restart.yml, scale.yml, stats.yml, volume_keep.yml]
   replicas:
     kind: whole
@@ -648,7 +648,7 @@ words:
     scoped: true
   task:
     kind: text
-    help: the ID of the running or ended task whose data to keep, if several have data
+    help: the IDs of the tasks whose versions win conflicts, separated by commas; `volume` means the volume's own
     playbooks: [volume_keep.yml]
     scoped: true
   to_folder:

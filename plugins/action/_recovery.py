@@ -26,6 +26,7 @@ from ..module_utils.recovery.plan import PLACEHOLDERS, Plan, RecoveryError, Requ
 from ..module_utils.recovery.report import NOT_RESTORED, RESTORED, Item
 from ..module_utils.stackfile.postgres_proxy import POSTGRES
 from ..module_utils.stackfile.routes import EDGE
+from ..module_utils.volumes import saved_restore
 from ..plugin_utils.databases import postgres
 from ..plugin_utils.output import printing, questions
 from ..plugin_utils.preflight import recoveries
@@ -160,6 +161,8 @@ class ActionModule(ControllerAction):
             found.insert(0, Item(POSTGRES, "all databases", state, at))
         others = recovery_report.waiting(record, self._swarm.running, snapshots, databases)
         printing.say(self._display, recovery_report.lines(record, found, others, now))
+        backed_up = (snapshot["volume"] for snapshot in snapshots)
+        printing.say(self._display, saved_restore.reminders(record.ready, backed_up))
         rows = [asdict(one) for one in found]
         return {"recovery": {"rehearsal": record.is_rehearsal, "data": rows, "waiting": [*others]}}
 

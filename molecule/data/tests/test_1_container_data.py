@@ -60,9 +60,8 @@ def test_keep_saves_a_database_among_the_sources_and_leaves_the_task(notes):
     assert run.code == 2, run.output
     assert "--to-folder /data" in run.errors
     assert notes.tasks() == tasks
-    assert notes.node.run("ls /var/lib/docker/volumes/notes_web-data-*/_data").split() == [
-        "db.sqlite3"
-    ]
+    saved = notes.node.run("ls /var/lib/docker/volumes/notes_web.saved.*/_data/files/app")
+    assert {"db.sqlite3", "media"} <= set(saved.split())
     notes.store()
     notes.assert_intact()
 

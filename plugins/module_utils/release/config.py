@@ -15,12 +15,12 @@ from ..stackfile.routes import EDGE
 
 @dataclass(frozen=True)
 class KeptData:
-    """The data of a service's containers that a release copies into volumes, for `volume keep`."""
+    """The data of containers that a release merges into volumes, for `volume keep`."""
 
-    service: str
+    service: str  # the one with `moves`
     services: list[str]  # all that stop for the copy
     moves: dict[str, str] = field(default_factory=dict)  # the new paths of files, by their old ones
-    copies: list[dict[str, Any]] = field(default_factory=list)  # each is an encoded Copy
+    copies: list[dict[str, Any]] = field(default_factory=list)  # each is an encoded Merge
 
 
 @dataclass(frozen=True)

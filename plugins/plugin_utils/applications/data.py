@@ -104,12 +104,16 @@ def _described(mounted: Mounted, used: Used) -> tuple[str, str]:
         "Move it into a folder of its own, and point the application there. Then mount a volume "
         f"at that folder in {OVERRIDE}."
     )
-    if used.folder:
-        remedy = f"Mount a volume at {mounted.target_of(used.folder)} in {OVERRIDE}."
+    # A volume hides no source in a folder that git ignores.
+    is_free = (
+        used.use == Use.WRITTEN and used.path.is_dir() and mounted.sources.is_ignored(used.path)
+    )
+    if folder := used.folder or (used.path if is_free else None):
+        remedy = f"Mount a volume at {mounted.target_of(folder)} in {OVERRIDE}."
     if used.use == Use.SHARED:
         names = " and ".join(sorted([name, *(one.name for one in mounted.others)]))
         return f"{names} no longer share it {gone}", f"{remedy} Or build it in the Dockerfile."
-    path = f" --path {shlex.quote(mounted.target_of(used.folder))}" if used.folder else ""
+    path = f" --path {shlex.quote(mounted.target_of(folder))}" if folder else ""
     keep = f"monsterstack volume keep{path} --service {shlex.quote(name)}"
     remedy += f" If the stack runs already, '{keep}' adds that volume with the data."
     what = "this database" if used.use == Use.DATABASE else "what it writes there"
