@@ -179,7 +179,11 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
     "a reserved port": (web(ports=["2377:22"]), KNOWN, ["port-reserved"]),
     "SSH's port": (web(ports=["22:22"]), known(ssh_ports=frozenset({22})), ["port-reserved"]),
     "a port that SSH left": (web(ports=["22:22"]), known(ssh_ports=frozenset({2222})), []),
-    "an image's volume": (web(), known(unnamed_volumes={"web": ["/srv"]}), ["image-volume"]),
+    "an image's volume": (
+        web(deploy={"replicas": 2}),
+        known(unnamed_volumes={"web": ["/srv"]}),
+        ["image-volume"],
+    ),
     "a port for every address": (web(ports=["0.0.0.0:80:80", "[::]:81:81"]), KNOWN, []),
     "another stack's port": (
         web(ports=["80:80"]),
