@@ -255,7 +255,7 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     wishes = {key: params[key] for key in runner.WISHES if key in params}
     skip = params.get("skip_checks", ())
     force, returns = bool(params.get("force")), bool(params.get("returns"))
-    found += map(Finding.from_json, params["remarks"])
+    found += first_content.without_forecasts(map(Finding.from_json, params["remarks"]))
     found = dropped.against_running(engine, stack, given, found)
     judged = runner.judge(found, wishes, (), skip, force=force, returns=returns)
     result = runner.outcome(judged)

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import Enum
 from pathlib import Path
@@ -94,6 +94,11 @@ def check(
             files = "the files" if is_whole else "the files that git tracks"
             outcome.lines.append(f"volume {name}: starts with {files} in {path}")
     return outcome
+
+
+def without_forecasts(remarks: Iterable[Finding]) -> list[Finding]:
+    """Drop the notices about a first release, because `check` knows the cluster's volumes."""
+    return [remark for remark in remarks if remark.rule != NOT_IMPORTED]
 
 
 def _has_data(release: Release, mount: mounts.Mount) -> bool:
