@@ -19,5 +19,7 @@ breaking_changes:
     port, add the line with ``public_ports`` that it prints."
   - "The rules ``port-address``, ``port-loopback``, ``port-database``, ``port-console`` and ``route-open`` are replaced by
     ``port-withheld`` and ``port-undeclared``. Delete them from ``lint.ignore``."
+  - "Env files and secrets' files that git ignores enter no build, so no image has or serves them. If a service may need one, the
+    release is rejected by ``env-built``: pass the file with ``env_file``, or add ``!.env`` to ``.dockerignore``."
 minor_changes:
   - "``init`` writes only ``dialect``, ``files`` and ``routes`` into definition.yml. The other keys of an earlier ``init`` can be deleted."

@@ -146,11 +146,9 @@ class Shop(Repository):
         }
 
     def init(self, node):
-        """Run `init`, follow its warning, and add the lab's key, mirror and heartbeat."""
+        """Run `init`, and add the lab's key, mirror and heartbeat."""
         run = self.succeed("init", ".", "--host", f"ops@{node.address}", "--domain", self.domain)
-        assert f"[WARNING]: {self.folder.resolve()}/.env:" in run.output
-        with (self.folder / ".dockerignore").open("a") as file:
-            file.write(".env\n")
+        assert "[env-built]" not in run.output
         lab = cluster().inventory / "group_vars/all"
         shutil.copytree(lab, self.folder / VARIABLES / "lab")
 

@@ -297,7 +297,9 @@ RULES: dict[str, Rule] = {
         "a variable without a value in `.env`, or anywhere with `dialect: compose`"
     ),
     "env-unread": _guess("an env file or its example that is not read"),
-    "env-built": _guess("a `.env` that git ignores and an image copies"),
+    "env-built": _guard(
+        "an env file or a secret that stays out of a build, although the service may need it"
+    ),
     "secret-known": _guess(
         "with `dialect: compose`, a secret from an example, a placeholder or a file in git"
     ),

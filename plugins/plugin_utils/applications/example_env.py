@@ -13,7 +13,6 @@ from pathlib import Path
 from ...module_utils.model.findings import Finding, warning
 from ...module_utils.stackfile.interpolation import line_of
 from ...module_utils.stackfile.schema import as_list, as_mapping
-from ..stackfile.env_files import is_kept_from_git
 from .model import Application, Service
 from .secrets import ISSUED, OFF, SECRET, check_known, example_of, holders
 
@@ -84,18 +83,6 @@ def unread_above(application: Application, home: Path) -> Iterator[Finding]:
 def known_passwords(application: Application) -> Iterator[Finding]:
     """Report the secrets that others can know. Version 1.1 had this name here."""
     return check_known(application, {})
-
-
-def built_in(application: Application) -> Iterator[Finding]:
-    """Report a .env that an image gets and a clone lacks. The application may read that copy."""
-    text = (
-        "git ignores it, but the Dockerfile copies it: the image has its secrets, and a clone "
-        "builds an image without it"
-    )
-    remedy = "List it in .dockerignore. If the application reads it, pass it with `env_file`."
-    for path in sorted({f for one in application.services.values() for f in one.copied_files}):
-        if path.is_file() and is_kept_from_git(path, path.parent):
-            yield warning(str(path), text, remedy, "env-built")
 
 
 def copies(application: Application, examples: dict[Path, Path]) -> dict[Path, str]:

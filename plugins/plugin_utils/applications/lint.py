@@ -202,7 +202,6 @@ def check(
         found += _external_networks(application, definition.shared_networks)
         found += example_env.unused_example(application)
         found += example_env.unread_above(application, paths[count].parent)
-        found += example_env.built_in(application)
         for name in () if definition.hooks else front:  # a hook may migrate
             found += django.check_migrations(application, application.services[name])
     return list(dict.fromkeys(found))

@@ -43,5 +43,5 @@ def guarded(
         # A relative context starts where images_sources_dir does in playbooks/release.yml.
         context = os.path.join(folder, "../..", str(build.get("context", "")))
         if withheld := within(context, [*paths(run), *more]):
-            result[name] = {**build, "withheld": withheld}
+            result[name] = {**build, "withheld": sorted({*withheld, *build.get("withheld", ())})}
     return result

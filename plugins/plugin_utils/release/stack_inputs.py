@@ -49,7 +49,7 @@ from ...module_utils.stackfile.postgres_proxy import PROXY
 from ...module_utils.stackfile.routes import EDGE, labels_of
 from .. import _compat
 from ..applications import lint as application_lint
-from ..applications import on_server
+from ..applications import on_server, unbuilt_files
 from ..databases import postgres
 from ..output import printing
 from ..stackfile import as_typed, env_files, instances, plain_stacks
@@ -60,6 +60,7 @@ from ..stackfile.selection import (
     entry_of,
     listed_stacks,
     shared_networks,
+    text_of,
 )
 from .resolved_stack import ResolvedStack
 from .stack_reader import of_inventory, stored_files, with_env
@@ -189,7 +190,7 @@ def describe(
         if definition.is_compose:
             text, remedy = f"{TEMPLATE} is not translated", "Use a plain file, or take the key out."
             template.findings.append(error(f"{folder}/{FILE}: {VARIABLE}.dialect", text, remedy))
-        return template
+        return _without_ignored_files(templar, stack, template)
     given, findings = of_inventory(templar, name, ("env", env_files.PART))
     texts = given.get(env_files.PART, {})
     findings += env_files.check_variable(inventory_variable(name, env_files.PART), texts)
@@ -275,7 +276,7 @@ def describe(
             for variant in (plain.read, other)
         )
         tagged = [name for name, image in typed_now.items() if image != otherwise.get(name)]
-    return Described(
+    result = Described(
         described,
         tag_from,
         tagged,
@@ -285,6 +286,30 @@ def describe(
         plain.read.remarks,
         plain.read.document,
     )
+    return result if findings else _without_ignored_files(templar, stack, result, plain)
+
+
+def _without_ignored_files(
+    templar: Templar,
+    stack: Mapping[str, str],
+    described: Described,
+    plain: plain_stacks.PlainStack | None = None,
+) -> Described:
+    """Keep the env files and secrets' files that git ignores out of the stack's builds."""
+    if not described.definition.build:
+        return described
+    template = Path(stack["folder"], TEMPLATE)
+    builds, findings = unbuilt_files.guarded(
+        described.definition.build,
+        stored_files(templar, stack),
+        described.document.get("services", {}),
+        plain.env_files if plain else [],
+        plain.uses if plain else lambda name: name in text_of(template),
+    )
+    if templar.available_variables.get("images_mode") in ("pull", "load"):
+        findings = []
+    definition = replace(described.definition, build=builds)
+    return replace(described, definition=definition, remarks=[*described.remarks, *findings])
 
 
 def _completed(definition: Definition, derived: Mapping[str, object]) -> Definition:

@@ -13,6 +13,7 @@ from ...module_utils.model.findings import Finding, warning
 from ...module_utils.preflight.stacks import Listed
 from ...module_utils.stackfile.definition import FILE, inventory_variable
 from ..applications.model import Application
+from ..applications.unbuilt_files import built_files
 from ..env import encrypted_files, instance_files
 from ..env.derived_values import Origin
 from ..env.instance_files import Production
@@ -91,7 +92,7 @@ def _built_in(home: Home, production: Production) -> Iterator[Finding]:
     with suppress(ValueError, LookupError):
         files = listed_files(home.root / "stacks" / production.name / FILE)
         services = Application(files, production.given).services.values()
-        paths = sorted({path for one in services for path in one.copied_files if path.is_file()})
+        paths = sorted({path for one in services for path in built_files(one, home.root)})
     for path in paths:
         text = "the Dockerfile copies it into the image, so staging can read production's values"
         yield warning(str(path), text, "List it in .dockerignore, and pass it with `env_file`.")

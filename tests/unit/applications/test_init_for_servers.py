@@ -378,16 +378,6 @@ def test_example_passwords_are_reported_without_their_values(tmp_path):
     assert (tmp_path / ".env").read_text() == own
 
 
-@pytest.mark.parametrize(
-    ("lists", "count"), [([".gitignore"], 1), ([".gitignore", ".dockerignore"], 0), ([], 0)]
-)
-def test_an_untracked_dotenv_that_is_built_into_the_image_is_reported(tmp_path, lists, count):
-    files = {"Dockerfile": "FROM scratch\nCOPY . /app", ".env": "A=1\n"}
-    files["compose.yml"] = compose(web={"build": ".", "ports": ["81:81"]})
-    found = Site(tmp_path, files | dict.fromkeys(lists, ".env\n")).of_rule("env-built")
-    assert [one.where for one in found] == [str(tmp_path / ".env")] * count
-
-
 def test_init_adds_secret_paths_to_each_build_contexts_dockerignore(tmp_path):
     files = {
         "compose.prod.yml": compose(web={"build": "app", "ports": ["81:81"]}),

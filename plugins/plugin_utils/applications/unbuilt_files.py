@@ -1,0 +1,201 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Keep the env files and secrets' files that git ignores out of builds.
+
+`COPY .` would put them into an image, from which a web server may even serve them.
+"""
+
+from __future__ import annotations
+
+import os
+import posixpath
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from functools import cached_property
+from pathlib import Path
+
+from ...module_utils.images.build_contexts import ignore_file
+from ...module_utils.images.context_secrets import within
+from ...module_utils.images.dockerignore import ignore_patterns, is_ignored
+from ...module_utils.model.api import Api
+from ...module_utils.model.findings import Finding, error, warning
+from ...module_utils.stackfile.schema import as_list, as_mapping, pairs
+from ..stackfile import env_text
+from ..stackfile.env_files import EnvFile, Stored, kept_from_git
+from ..stackfile.env_text import Format
+from . import image
+from .model import Service
+from .sources import MOST_BYTES, Sources, head_of
+
+RULE = "env-built"
+# Bundlers write these variables into the code while the image is built.
+_INLINED = re.compile(r"(?:VITE|REACT_APP|NEXT_PUBLIC)_")
+
+
+@dataclass(frozen=True)
+class Build:
+    """A service's build, and the files that stay out of it.
+
+    `options` are its entry of the inputs' `build`, and `body` is the service in the stack file.
+    """
+
+    service: str
+    context: Path
+    options: Api
+    body: Api
+
+    @cached_property
+    def _dockerfile(self) -> Path:
+        return self.context / str(self.options.get("dockerfile") or "Dockerfile")
+
+    @cached_property
+    def _recipe(self) -> str:
+        return str(self.options.get("dockerfile_inline") or _text(self._dockerfile))
+
+    @cached_property
+    def _copied(self) -> tuple[str, ...]:
+        target, arguments = self.options.get("target") or "", self.options.get("args") or {}
+        return image.read(self._recipe, target, arguments).sources
+
+    @cached_property
+    def _patterns(self) -> tuple[str, ...]:
+        return ignore_patterns(_text(ignore_file(self.context, self._dockerfile)))
+
+    @cached_property
+    def _code(self) -> str:
+        commands = (str(self.body.get(key) or "") for key in ("entrypoint", "command"))
+        return "\n".join([*commands, self._recipe, *Sources(self.context).texts.values()])
+
+    def left_out(self, named: Sequence[EnvFile], root: Path) -> dict[str, Format]:
+        """Return the formats of the files that stay out, by their paths in the context.
+
+        `named` are the files that the stack reads, and `root` is the project's folder. Raises
+        ValueError for an invalid .dockerignore.
+        """
+        beside = [*self.context.glob(".env"), *sorted(self.context.glob(".env.*"))]
+        formats = dict.fromkeys(beside, Format.DOTENV) | {file.path: file.format for file in named}
+        sent = {
+            self.context / relative: (relative, kind)
+            for path, kind in formats.items()
+            for relative in within(str(self.context), [str(path)] if path.is_file() else [])
+            if not (is_ignored(relative, self._patterns) or self._lists(relative))
+        }
+        top = root if self.context.is_relative_to(root) else self.context
+        return dict(sent[path] for path in kept_from_git(sent, top))
+
+    def _lists(self, relative: str) -> bool:
+        """Return whether COPY, or an exception in .dockerignore, has a file's own name."""
+        name = posixpath.basename(relative)
+        exceptions = (pattern for pattern in self._patterns if pattern.startswith("!"))
+        return relative in self._copied or any(
+            posixpath.basename(pattern[1:]) == name and not is_ignored(relative, ("**", pattern))
+            for pattern in exceptions
+        )
+
+    def check(
+        self, relative: str, kind: Format, stored: Stored, is_used: Callable[[str], bool]
+    ) -> Iterator[Finding]:
+        """Report a file that stays out, if the service may need it.
+
+        `is_used` says whether the stack has another use for a variable.
+        """
+        if not self._copies(relative) or (kind.has_variables and self._mounts(relative)):
+            return
+        path = self.context / relative
+        # The secret's own path in a container begins with /run/.
+        mention = rf"""(?<=["'=/ ])(?<!/run/)(?<!/run/secrets/){re.escape(relative)}(?![\w.-])"""
+        is_opened = bool(re.search(mention, self._code))
+        is_loaded = is_opened or "dotenv" in self._code
+        lacking = [
+            name
+            for name in self._lacking(path, kind, stored)
+            if not is_used(name) or _INLINED.match(name) or (is_loaded and name in self._code)
+        ]
+        text = f"git ignores it, so the image of {self.service} does not get it"
+        listing = os.path.relpath(ignore_file(self.context, self._dockerfile))
+        choice = (
+            f"add the line `{relative}` to {listing} if {self.service} can do without, or "
+            f"`!{relative}` to build the file into the image."
+        )
+        if lacking:
+            names = ", ".join(lacking[:3]) + (" and more" if lacking[3:] else "")
+            key = "build.args" if any(map(_INLINED.match, lacking)) else "env_file"
+            remedy = f"Pass the values with `{key}`, or {choice}"
+            yield error(str(path), f"{text}, and the service would lack {names}", remedy, RULE)
+        elif is_opened and not kind.has_variables:
+            remedy = f"Read the secret from /run/secrets, or {choice}"
+            yield error(str(path), f"{text}, but its code names the file", remedy, RULE)
+        elif is_opened:
+            text += "; its code names the file, and gets the values only as variables"
+            yield warning(str(path), text, f"A{choice[1:]}", RULE)
+
+    def _copies(self, relative: str) -> bool:
+        paths = (relative, *map(str, Path(relative).parents))
+        return any(fnmatchcase(path, source) for path in paths for source in self._copied)
+
+    def _mounts(self, relative: str) -> bool:
+        """Return whether the containers get a file of this name as a config or a secret."""
+        mounted = (*as_list(self.body.get("configs")), *as_list(self.body.get("secrets")))
+        targets = (str(as_mapping(entry).get("target") or "") for entry in mounted)
+        return posixpath.basename(relative) in map(posixpath.basename, targets)
+
+    def _lacking(self, path: Path, kind: Format, stored: Stored) -> list[str]:
+        """Return a file's variables that the service gets in no other way."""
+        arguments = self.options.get("args") or {}
+        environment = pairs(self.body.get("environment"))
+        values: Mapping[str, str | None] = {}
+        with suppress(OSError, ValueError):  # an application cannot read such a file either
+            values = env_text.templates(stored.read(path).decode("utf-8-sig"), kind)
+        return [
+            name
+            for name, value in values.items()
+            if value and name not in arguments and not name.startswith("COMPOSE_")
+            if name not in environment or _INLINED.match(name)
+        ]
+
+
+def built_files(service: Service, root: Path) -> list[Path]:
+    """Return the env files that a service's image gets. Raises ValueError."""
+    if not service.context:
+        return []
+    build = Build(service.name, service.context, {"dockerfile": service.dockerfile}, service.body)
+    left_out = build.left_out([], root)
+    return [path for path in service.copied_files if path.is_file() and path.name not in left_out]
+
+
+def _text(file: Path) -> str:
+    return head_of(file, 16 * MOST_BYTES).decode("utf-8-sig", "replace")
+
+
+def guarded(
+    builds: Mapping[str, Api],
+    stored: Stored,
+    services: Mapping[str, Api],
+    named: Sequence[EnvFile],
+    uses: Callable[[str], bool],
+) -> tuple[dict[str, Api], list[Finding]]:
+    """Return the builds with the files that stay out under `withheld`, and the findings.
+
+    `named` are the files that the stack reads. `uses` says whether its stack files have a variable.
+    """
+    passed = {
+        name for body in services.values() for name in pairs(as_mapping(body).get("environment"))
+    }
+
+    def is_used(name: str) -> bool:
+        return name in passed or uses(name)
+
+    result = dict(builds)
+    findings: list[Finding] = []
+    for service, options in builds.items():
+        context = Path(os.path.normpath(stored.root / str(options.get("context", ""))))
+        build = Build(service, context, options, as_mapping(services.get(service)))
+        with suppress(ValueError):  # the build reports an invalid .dockerignore
+            if left_out := build.left_out(named, stored.root):
+                result[service] = {**options, "withheld": sorted(left_out)}
+            for relative, kind in left_out.items():
+                findings += build.check(relative, kind, stored, is_used)
+    return result, findings
