@@ -10,8 +10,11 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
-from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.container_copy import Copy
-from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.keep_plan import Plan
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.keep_model import (
+    Merge,
+    Part,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.keep_plan import transfers
 from tests.unit.stand_ins import OURS, Answers, Played, Stage, role
 
 PLAN = {
@@ -204,14 +207,25 @@ def test_services_are_updated_only_after_their_job_succeeds(tmp_path: Path, fail
 
 @pytest.mark.extended
 def test_kept_data_is_copied_after_the_stop_and_before_the_job(tmp_path: Path) -> None:
-    copy = Copy("m1", "t1", "c1", "shop_data", "shop", "/data")
-    kept = asdict(Plan("web", ["web"], copies=[copy]).for_release())
-    answers: Answers = {f"{OURS}._volume_keep": [({}, {})]}
+    parts = [Part("t1", "m1", "c1", "", "/data"), Part("t2", "localhost", "c2", "", "/data")]
+    merge = Merge("shop_data", "m1", parts, ["volume", "t1", "t2"])
+    kept = {"service": "", "services": ["web"], "copies": [asdict(merge)]}
+    sent = list(map(asdict, transfers([merge])))
+    placed = {"merges": kept["copies"], "nodes": ["m1"], "transfers": sent}
+    answers: Answers = {
+        f"{OURS}._volume_keep": [({"state": "placed"}, placed), ({}, {})],
+        f"{OURS}._volume_copy": [({}, {"installer": "", "address": "10.0.0.2"})],
+        "community.docker.docker_network": [({}, {})],
+    }
     done = released(tmp_path, answers, plan={"steps": [JOB]}, stack_kept=kept)
     assert done.code == 0, done.output
-    halted, copied = (call["args"] for call in done.of("_volume_keep"))
-    assert (halted["services"], Copy(**copied["copy"])) == (["web"], copy)
-    assert done.order("_volume_keep", "docker_stack") == ["_volume_keep"] * 2 + ["docker_stack"] * 2
+    keeping = [call["args"] for call in done.of("_volume_keep")]
+    states = [args["state"] for args in keeping]
+    assert states == ["placed", "halted", "exported", "merged", "cleaned"]
+    assert (keeping[1]["services"], Merge.from_json(keeping[3]["merges"][0])) == (["web"], merge)
+    copying = [call["args"]["state"] for call in done.of("_volume_copy")]
+    assert copying == ["measured", "served", "copied", "completed", "cleaned", "cleaned"]
+    assert done.order("_volume_keep", "docker_stack") == ["_volume_keep"] * 5 + ["docker_stack"] * 2
 
 
 @pytest.mark.extended
