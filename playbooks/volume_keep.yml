@@ -59,6 +59,14 @@
       loop: "{{ __present if __kept.advice else [] }}"
       delegate_to: "{{ item }}"
 
+    - name: Save the data of ended tasks, whose containers Swarm may delete
+      monsterstack.swarm._volume_keep:
+        state: saved
+        node: "{{ item }}"
+        merges: "{{ __kept.merges }}"
+      loop: "{{ __kept.merges | map(attribute='parts') | flatten | selectattr('copy_volume') | map(attribute='node') | unique | list }}"
+      delegate_to: "{{ item }}"
+
     - name: Stop the services that have their volumes already
       monsterstack.swarm._volume_keep:
         state: halted

@@ -102,7 +102,8 @@ class ActionModule(ControllerAction):
         keys = {
             mounts.volume_name(self._stack, key, body): key for key, body in parsed.volumes.items()
         }
-        return Facts(services, sources, nodes, keys, manager["history"])
+        released = [source for source in sources if source.service in parsed.services]
+        return Facts(services, released, nodes, keys, manager["history"])
 
     def _planned(
         self, found: Mapping[str, Api], sources: Sequence[Source], path: str
@@ -142,8 +143,6 @@ class ActionModule(ControllerAction):
         chosen, unanswered = keep_choice.winners(disputes, named, partial(self._ask, sources))
         if unanswered:
             raise RejectedError("\n".join(self._undecided(unanswered, sources, chosen)))
-        if plan.releases and not self._task.check_mode and questions.is_declined(self._display):
-            raise RejectedError("Cancelled. Nothing has changed.")
         merges = [keep_choice.decided(merge, chosen) for merge in plan.merges]
         return {"changed": False, "plan": asdict(replace(plan, merges=merges))}
 
@@ -203,8 +202,9 @@ class ActionModule(ControllerAction):
     def _release(self, plan: Plan, skipped: Sequence[str]) -> bool:
         kept = KeptData(plan.moved, plan.services, plan.moves, list(map(asdict, plan.merges)))
         inputs: dict[str, Any] = {"stack_kept": asdict(kept), "stack_copied_paths": plan.copied}
-        # Only a changed path needs the edited sources.
-        builds = bool(plan.moves or self._word("to_folder") or self._word("tag"))
+        # A running stack needs the edited sources only for a changed path.
+        is_moved = plan.moves or self._word("to_folder")
+        builds = bool(is_moved or self._word("tag") or plan.is_first_release)
         # The running images lack the other dropped folders already.
         passed = [*skipped, *([] if builds else [CERTAIN])]
         return further_run.run(

@@ -12,6 +12,7 @@ description:
     module_utils/volumes/keep_model.py defines them. A manager adds the task C(history) limit, the
     volumes that are C(mounted) by service, the C(halted) services and the C(jobs).
   - V(listed) returns the C(listings) of the node's sources, by volume.
+  - V(saved) makes saved copies of the node's ended tasks.
   - V(placed) returns the C(merges) with the nodes that have the volumes' pins, all C(nodes) that
     take part, and the C(transfers) between them.
   - V(exported) copies the node's sources into scratch volumes, and V(merged) moves those into the
@@ -24,7 +25,7 @@ options:
     description: V(placed) and V(halted) run on a manager. With V(halted), the tasks of O(services)
       end, and their containers stay.
     type: str
-    choices: [found, listed, placed, halted, exported, merged, cleaned]
+    choices: [found, listed, saved, placed, halted, exported, merged, cleaned]
     required: true
   stack:
     description: Name of the stack.
@@ -88,11 +89,13 @@ from ..module_utils.model.task_presence import still_there
 from ..module_utils.release import halt
 from ..module_utils.release.services import wait
 from ..module_utils.stackfile import mounts
-from ..module_utils.volumes import keep_facts, keep_merge, keep_plan
+from ..module_utils.volumes import container_save, keep_facts, keep_merge, keep_plan
+from ..module_utils.volumes.container_writes import task_of
 from ..module_utils.volumes.keep_model import Merge, RejectedError
+from ..module_utils.volumes.saved_copies import SavedPath
 
 STOP_SECONDS = 900
-STATES = ["found", "listed", "placed", "halted", "exported", "merged", "cleaned"]
+STATES = ["found", "listed", "saved", "placed", "halted", "exported", "merged", "cleaned"]
 
 
 def services_of(engine: Engine, stack: str) -> dict[str, Api]:
@@ -145,6 +148,22 @@ def list_sources(engine: Engine, merges: list[Merge], node: str) -> dict[str, di
     }
 
 
+def save_ended(engine: Engine, merges: list[Merge], node: str) -> bool:
+    """Make a saved copy of each ended task that is a source, and return whether there is any."""
+    paths: dict[str, list[SavedPath]] = {}
+    for part in (part for merge in merges for part in merge.parts if part.node == node):
+        own = [SavedPath(entry, 1, 0, is_loose=True) for entry in part.entries]
+        if part.copy_volume:
+            paths.setdefault(part.container, []).extend(
+                own or [SavedPath(part.folder, 1, part.size)]
+            )
+    for name, wanted in paths.items():
+        container = engine.get(f"/containers/{name}/json")
+        task = task_of(name, container["Config"]["Labels"], is_running=False)
+        container_save.save(engine, container, task, wanted)
+    return bool(paths)
+
+
 def stop(engine: Engine, params: Api) -> bool:
     """End the services' tasks, and return whether any of them was not halted yet."""
     services = services_of(engine, params["stack"])
@@ -173,6 +192,8 @@ def run(engine: Engine, params: Api, dry: bool) -> dict[str, Any]:
         return {"changed": False, **place(engine, merges, params["hosts"])}
     if dry:
         return {"changed": True}
+    if state == "saved":
+        return {"changed": save_ended(engine, merges, node)}
     if state == "halted":
         return {"changed": stop(engine, params)}
     if state == "cleaned":

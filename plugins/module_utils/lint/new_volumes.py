@@ -19,7 +19,7 @@ from ..stackfile import mounts
 from ..stackfile.compose import Service
 from ..stackfile.mounts import Mount
 from ..stackfile.schema import pairs
-from .data import Release
+from .data_facts import Release
 
 
 @dataclass(frozen=True)

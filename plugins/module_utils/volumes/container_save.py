@@ -88,7 +88,8 @@ def save_all(engine: Engine, selection: Selection, dry: bool) -> list[Outcome]:
             )
             if task.written:
                 name = saved_copies.volume_name(task.stack, task.short_service, task.task)
-                folder = "" if dry else str(_save(engine, container, task))
+                paths = [] if dry else keep_facts.items_of(engine, container, task.written)
+                folder = "" if dry else str(save(engine, container, task, paths))
                 outcome = replace(outcome, volume=name, folder=folder)
         except (BackupError, EngineError, OSError, tarfile.TarError) as error:
             outcome = replace(outcome, failure=str(error))
@@ -97,12 +98,8 @@ def save_all(engine: Engine, selection: Selection, dry: bool) -> list[Outcome]:
     return outcomes
 
 
-def _save(engine: Engine, container: Api, task: TaskWrites) -> Path:
+def save(engine: Engine, container: Api, task: TaskWrites, paths: Sequence[SavedPath]) -> Path:
     """Make the task's copy, and return its folder. An earlier copy stays until then."""
-    paths = [
-        SavedPath(item.path, item.files, item.size, item.is_database, item.is_loose)
-        for item in keep_facts.items_of(engine, container, task.written)
-    ]
     size = sum(max(entry.size, _disk_usage(container, entry.path)) for entry in paths)
     need_space(size, Path(engine.get("/info")["DockerRootDir"]), "the copy")
     created = epoch(container["Created"])

@@ -60,7 +60,8 @@ def _setup(container: Mapping[str, Any]) -> tuple[object, ...]:
     return container.get("Image"), mounts, sorted(container["Config"].get("Env") or ())
 
 
-def _task_of(container: str, labels: Mapping[str, str], is_running: bool) -> TaskWrites:
+def task_of(container: str, labels: Mapping[str, str], is_running: bool) -> TaskWrites:
+    """Return the unscanned task of a container with these labels."""
     slot = labels.get(TASK_NAME, "..").rsplit(".", 2)[-2]
     return TaskWrites(
         stack=labels.get(STACK, ""),
@@ -103,7 +104,7 @@ class Scanner:
         except Exception as error:  # the collection and the backup program have different clients
             raise ScanError(str(error)) from error
         return [
-            _task_of(container["Id"], labels, True)
+            task_of(container["Id"], labels, True)
             for container in containers
             if TASK in (labels := container.get("Labels") or {})
             and (not stacks or labels.get(STACK) in stacks)
@@ -152,12 +153,16 @@ class Scanner:
             if not (new and old) or _setup(new) != _setup(old) or time.monotonic() > end:
                 continue
             # Only a running task shows how long the start takes.
-            started = seconds_of(new["State"]["StartedAt"])
-            start = self._start_ended(new, started)[1] - started
+            start = self.start_seconds(new)
             task = self.container(old, (end - time.monotonic()) / 2, start_seconds=2 * start)
             if databases := tuple(one for one in task.written if one.database):
                 found.append(replace(task, written=databases))
         return found
+
+    def start_seconds(self, container: Mapping[str, Any]) -> float:
+        """Return how long the start of an inspected, running container took."""
+        started = seconds_of(container["State"]["StartedAt"])
+        return self._start_ended(container, started)[1] - started
 
     def container(
         self,
@@ -196,7 +201,7 @@ class Scanner:
                 failure = f"the scan failed ({error})"
             complete = complete and not walk.unread
         found.sort(key=lambda one: (not one.database, -one.size, one.path))
-        task = _task_of(container["Id"], labels, bool(state.get("Running")))
+        task = task_of(container["Id"], labels, bool(state.get("Running")))
         task = replace(
             task, written=tuple(found), complete=complete and not failure, failure=failure
         )

@@ -17,9 +17,9 @@ from ..model.api import Api
 from ..stackfile.mounts import is_within
 from . import container_copy, container_layers, data_folders, folders, keep_merge
 from .container_archive import ContainerFiles
-from .container_data import Written
+from .container_data import TaskWrites, Written
 from .container_walk import SYSTEM
-from .container_writes import TASK, Scanner
+from .container_writes import SERVICE, TASK, Scanner
 from .keep_model import NEW_FOLDERS, Node, RejectedError, Source
 from .restored_copies import copies_in
 from .saved_copies import SavedPath
@@ -64,8 +64,26 @@ def _named(files: ContainerFiles, inspected: Api, path: str) -> list[SavedPath]:
     return [SavedPath(path, count, folders.size_of(on_host))] if count else []
 
 
-def _of_container(engine: Engine, scanner: Scanner, inspected: Api, search: Search) -> Source:
-    writes = scanner.container(inspected, SCAN_SECONDS, for_messages=False)
+def _scans(engine: Engine, stack: str) -> Iterator[tuple[Api, TaskWrites]]:
+    """Yield each task's inspected container with its scan."""
+    listed = engine.get("/containers/json", all="true", filters=stack_filter(stack))
+    tasks = [entry for entry in listed if TASK in entry["Labels"] and entry["State"] != "created"]
+    containers = list(filter(None, (engine.find(f"/containers/{t['Id']}/json") for t in tasks)))
+    scanner = Scanner.of(engine)
+    # Only a running task shows how long the start takes.
+    starts = {
+        container["Config"]["Labels"][SERVICE]: scanner.start_seconds(container)
+        for container in containers
+        if container["State"]["Running"]
+    }
+    for container in containers:
+        start = starts.get(container["Config"]["Labels"][SERVICE], 0)
+        start = 0 if container["State"]["Running"] else start
+        writes = scanner.container(container, SCAN_SECONDS, for_messages=False, start_seconds=start)
+        yield container, writes
+
+
+def _of_container(engine: Engine, inspected: Api, writes: TaskWrites, search: Search) -> Source:
     service = short_name(search.stack, writes.service)
     files = container_copy.files_of(engine, inspected)
     items = files.paths_of(writes.written)
@@ -108,15 +126,12 @@ def sources_of(engine: Engine, search: Search) -> list[Source]:
     """
     volumes = engine.get("/volumes")["Volumes"] or []
     sources = {source.id: source for source in _of_saved_copies(volumes, search)}
-    scanner = Scanner.of(engine)
-    for listed in engine.get("/containers/json", all="true", filters=stack_filter(search.stack)):
-        is_task = TASK in listed["Labels"] and listed["State"] != "created"
-        if is_task and (inspected := engine.find(f"/containers/{listed['Id']}/json")):
-            source = _of_container(engine, scanner, inspected, search)
-            if copy := sources.get(source.id):
-                items = {item.path: item for item in (*copy.items, *source.items)}
-                source = replace(source, saved=copy.saved, items=list(items.values()))
-            sources[source.id] = source
+    for inspected, writes in _scans(engine, search.stack):
+        source = _of_container(engine, inspected, writes, search)
+        if copy := sources.get(source.id):
+            items = {item.path: item for item in (*copy.items, *source.items)}
+            source = replace(source, saved=copy.saved, items=list(items.values()))
+        sources[source.id] = source
     return [source for source in sources.values() if source.items or not source.ended]
 
 

@@ -107,13 +107,17 @@ def export(engine: Engine, merge: Merge, node: str) -> None:
 def _export(engine: Engine, part: Part, target: Path) -> None:
     fetched = target.with_name(".fetched")
     fetched.mkdir()
+    if part.copy_volume:
+        part = replace(
+            part, container="", saved=engine.get(f"/volumes/{part.copy_volume}")["Mountpoint"]
+        )
     if part.container:
         inspected = engine.get(f"/containers/{part.container}/json")
         for path in _paths_of(part):
             container_copy.fetch(engine, inspected, path, fetched)
     else:
         for saved in _saved_paths(part):
-            command("cp", "--archive", "--reflink=auto", str(saved), str(fetched))
+            command("cp", "--archive", "--link", str(saved), str(fetched))
     if not (first := min(fetched.iterdir(), default=None)):
         fetched.rmdir()
     elif part.entries:
@@ -224,7 +228,8 @@ def clean_up(engine: Engine, merges: Sequence[Merge], node: str) -> list[str]:
     """Remove a node's scratch volumes and merged saved copies, and return lines about those."""
     for merge in merges:
         remove_scratch(engine, merge)
-    saved = {Path(part.saved) for merge in merges for part in merge.parts if part.node == node}
+    parts = [part for merge in merges for part in merge.parts if part.node == node]
+    saved, temporary = {Path(part.saved) for part in parts}, {part.copy_volume for part in parts}
     lines = []
     for volume in engine.get("/volumes")["Volumes"] or ():
         data = Path(volume["Mountpoint"])
@@ -236,4 +241,6 @@ def clean_up(engine: Engine, merges: Sequence[Merge], node: str) -> list[str]:
         if data in saved or (restored and folders.is_empty(str(data))):
             engine.delete(f"/volumes/{volume['Name']}")
             lines.append(f"The saved copy {volume['Name']} is merged, and was removed.")
+        elif volume["Name"] in temporary:
+            engine.delete(f"/volumes/{volume['Name']}")
     return lines

@@ -97,7 +97,11 @@ class Service:
 
 @dataclass(frozen=True)
 class Part:
-    """A source gives the content of `folder`, or else the paths in `entries` under their names."""
+    """A source gives the content of `folder`, or else the paths in `entries` under their names.
+
+    An ended task is first saved in `copy_volume`: the stop adds a task to Swarm's history,
+    which then deletes the oldest container.
+    """
 
     source: str
     node: str
@@ -106,6 +110,7 @@ class Part:
     folder: str
     entries: Sequence[str] = ()
     size: int = 0
+    copy_volume: str = ""
 
 
 @dataclass(frozen=True)
@@ -173,6 +178,7 @@ class Plan:
     copied: dict[str, list[str]] = field(default_factory=dict)
     advice: list[str] = field(default_factory=list)
     releases: bool = False
+    is_first_release: bool = False
     lines: list[str] = field(default_factory=list)
 
     @classmethod

@@ -28,7 +28,7 @@ from .keep_model import (
     Source,
     Transfer,
 )
-from .saved_copies import SavedPath
+from .saved_copies import SavedPath, volume_name
 
 MOST_NAMED = 6
 # Ansible would evaluate such a path, which any client of the application may have chosen.
@@ -201,7 +201,7 @@ class _Planner:
             items = [item for item in source.items if is_within(item.path, place.path)]
             # A running task may write its first file before it stops.
             if items or not (source.ended or place.read_only):
-                parts.append(_part(source, place.path, (), items))
+                parts.append(self._part(source, place.path, (), items))
         self._add(places, parts)
 
     def add_loose(self, service: str, groups: Sequence[Sequence[_Place]]) -> list[str]:
@@ -221,7 +221,7 @@ class _Planner:
             return []
         to = self._new_folder(service, [place.path for place in taken])
         parts = [
-            _part(source, to, [item.path for item in items], items)
+            self._part(source, to, [item.path for item in items], items)
             for source in self.sources
             if (items := loose.get(source.id))
         ]
@@ -307,15 +307,18 @@ class _Planner:
             if name in running or (service.can_halt and volume in service.mounted)
         ]
 
-
-def _part(source: Source, folder: str, entries: Sequence[str], items: Iterable[SavedPath]) -> Part:
-    if odd := next(filter(_TEMPLATE.search, [folder, *entries]), None):
-        raise RejectedError(
-            f"service {source.service}: the braces in {odd!r} would start a template. Rename it "
-            f"in the container, or add it to the label {DISPOSABLE}."
-        )
-    size = sum(item.size for item in items)
-    return Part(source.id, source.node, source.container, source.saved, folder, entries, size)
+    def _part(
+        self, source: Source, folder: str, entries: Sequence[str], items: Iterable[SavedPath]
+    ) -> Part:
+        if odd := next(filter(_TEMPLATE.search, [folder, *entries]), None):
+            raise RejectedError(
+                f"service {source.service}: the braces in {odd!r} would start a template. Rename "
+                f"it in the container, or add it to the label {DISPOSABLE}."
+            )
+        size = sum(item.size for item in items)
+        part = Part(source.id, source.node, source.container, source.saved, folder, entries, size)
+        copy = volume_name(self.request.stack, source.service, source.id)
+        return replace(part, copy_volume=copy) if source.container and source.ended else part
 
 
 def _reject_lack_of_space(merges: Sequence[Merge], nodes: Mapping[str, Node]) -> None:
@@ -361,6 +364,7 @@ def plan(request: Request, facts: Facts) -> Plan:
     result.services = list(dict.fromkeys([*result.services, *halted]))
     is_unfinished = any(_is_unfinished(service, facts.nodes) for service in facts.services.values())
     result.releases = bool(result.merges or result.added or is_unfinished)
+    result.is_first_release = not any(service.can_halt for service in facts.services.values())
     # Without a new mount, only the stop gives the release something to change.
     mounted = {name for service in facts.services.values() for name in service.mounted}
     is_mounted = all(merge.volume in mounted for merge in result.merges)

@@ -3,7 +3,7 @@
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import new_volumes
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.data import Release
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.data_facts import Release
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (
     node_from_api,
 )

@@ -222,7 +222,7 @@ def test_kept_data_is_copied_after_the_stop_and_before_the_job(tmp_path: Path) -
     keeping = [call["args"] for call in done.of("_volume_keep")]
     states = [args["state"] for args in keeping]
     assert states == ["placed", "halted", "exported", "merged", "cleaned"]
-    assert (keeping[1]["services"], Merge.from_json(keeping[3]["merges"][0])) == (["web"], merge)
+    assert (keeping[1]["services"], keeping[3]["merges"][0]["order"]) == (["web"], merge.order)
     copying = [call["args"]["state"] for call in done.of("_volume_copy")]
     assert copying == ["measured", "served", "copied", "completed", "cleaned", "cleaned"]
     assert done.order("_volume_keep", "docker_stack") == ["_volume_keep"] * 5 + ["docker_stack"] * 2

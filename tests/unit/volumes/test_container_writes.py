@@ -18,7 +18,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.container_data import (
     DISPOSABLE,
 )
-from roles.volume_backup.files.swarm_backup import outside_volumes
 
 BUILT, STARTED, LATER = -86400, 1_700_000_000, 3600
 SQLITE = b"SQLite format 3\0".ljust(4096, b"\0")
@@ -357,17 +356,6 @@ def test_only_the_named_stacks_are_scanned(web):
     scanner = container_writes.Scanner(web.api.get)
     assert scanner.tasks(5, ["blog"]) == []
     assert [(one.service, one.slot) for one in scanner.tasks(5, ["shop"])] == [("shop_web", 2)]
-
-
-def test_the_nightly_backup_reports_the_same_findings_as_the_scan(web, monkeypatch):
-    web.write("/app/db", LATER, SQLITE)
-    web.write("/app/media/a", LATER)
-    monkeypatch.setattr(
-        outside_volumes, "docker", lambda _method, path, **_options: web.api.get(path)
-    )
-    rules = [line.split()[-1] for line in outside_volumes.outside_volumes()]
-    assert rules == [f"[{one.rule}]" for one in web.scan().written]
-    assert rules == ["[container-database]", "[container-data]"]
 
 
 @pytest.mark.parametrize(

@@ -75,6 +75,7 @@ def test_running_and_ended_tasks_and_saved_copies_go_into_one_volume():
     made = plan([SAVED, ENDED, RUNNING])
     assert parts(made) == [(name, UPLOADS, "/app/media") for name in ("new", "old", "gone")]
     assert (made.added, made.services) == ([Addition("web", KEY, "/app/media")], ["web"])
+    assert [part.copy_volume for part in made.merges[0].parts] == ["", "shop_web.saved.old", ""]
     (transfer,) = keep_plan.transfers(made.merges)
     assert (transfer.sender, transfer.receiver) == ("w1", "m1")
 

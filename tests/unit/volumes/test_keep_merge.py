@@ -114,6 +114,13 @@ def test_different_and_identical_files_of_all_sources_come_together(engine):
     assert keep_merge.read_mark(engine.find("media")).merged == {"task": ["/app/media"]}
 
 
+def test_an_ended_task_is_merged_from_its_copy_once_swarm_has_deleted_it(engine):
+    engine.merge_of({}, {"1": "1"}, {})
+    part = Part("task", "m1", "gone", "", "/app/media", copy_volume="shop_web.saved.copy")
+    engine.run(Merge("media", "m1", [part], ["volume", "task"]))
+    assert engine.files("*") == {"1": "1"}
+
+
 VERSIONS = {
     "a file": ({"a": "1"}, {"a": "2"}, "a"),
     "a file and a folder": ({"a": "1"}, {"a/b/c": "2", "a/d": "3"}, "a"),
