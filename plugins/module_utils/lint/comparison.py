@@ -38,9 +38,9 @@ from ..release import (
     deferred,
     deployable,
     jobs,
+    manual_changes,
     obstacles,
     restarts,
-    spec_diff,
     start_checks,
     unjudged,
     update_defaults,
@@ -53,7 +53,7 @@ from ..stackfile.schedule import is_cronjob
 from ..volumes import image_volumes
 from . import data, neighbours, public_ports
 from .data_facts import Release, good_files
-from .waiting import is_old_relay
+from .waiting import old_relays
 
 Changes = dict[str, changes.ServiceChange]
 
@@ -230,7 +230,8 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     given, port_findings, port_lines = _with_private_ports(view, text, given)
     given = _with_schedules(view, _with_images(view, given, tools), tools)
     if volume_options is not None:
-        given = _with_pins(view, image_volumes.carried_over(stack, given, view.running))
+        given = image_volumes.carried_over(stack, given, view.running)
+        given = volumes.placed(stack, given, volume_options, view.cluster)
     good, names = current_record(view.records), list(options.jobs)
     recorded = (good or {}).get("compose") or {}
     if options.restores:
@@ -254,11 +255,14 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     entries, found = _changes(view, document)
     steps = [] if options.restores else _steps(view, given, document, before, entries, found)
     if volume_options is not None:
-        touched, questions = _data_to_inspect(view, given, entries, steps)
+        touched = data.touched_services(given, entries, steps, view.cluster)
+        earlier = good_files(view.records)
+        release = Release(stack, compose.parse(given), touched, view.cluster, earlier=earlier)
+        questions = data.questions(release)
     else:
         touched, questions = [], []
     if good:
-        drifted = _manual_changes(tools, view.engine, stack, good, entries, view.snapshot)
+        drifted = manual_changes.since(tools, view.engine, stack, good, entries, view.snapshot)
         for name, lines in drifted.items():
             entries[name]["by_hand"] = lines
     comparison = _compare_document(view, document, entries, found, steps)
@@ -274,7 +278,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         registries=sorted({references.registry_of(image.name) for image in images}),
         client_warnings=private_ports.remaining_warnings(warnings),
         port_findings=[finding.to_json() for finding in port_findings],
-        waiting=sorted({*deferral.waiting, *_old_relays(document), *unchecked}),
+        waiting=sorted({*deferral.waiting, *old_relays(document), *unchecked}),
         touched=touched,
         data_questions=questions,
         plan_lines=[
@@ -315,11 +319,6 @@ def _with_images(view: _StackView, given: Api, tools: Tools) -> Api:
     return dialect_images.completed(given, images)
 
 
-def _with_pins(view: _StackView, given: Api) -> dict[str, Any]:
-    prepared = volumes.prepared(view.stack, given, view.options.volumes or {}, view.cluster)
-    return volumes.pinned(view.stack, prepared, view.cluster)
-
-
 def _with_image_volumes(
     view: _StackView, given: dict[str, Any], recorded: Api, tools: Tools
 ) -> dict[str, Any]:
@@ -333,7 +332,9 @@ def _with_image_volumes(
     if view.options.volumes is None:
         return given
     completed = image_volumes.added(given, view.options.jobs, declared)
-    return given if completed == given else _with_pins(view, completed)
+    if completed == given:
+        return given
+    return volumes.placed(view.stack, completed, view.options.volumes, view.cluster)
 
 
 def _volumes(view: _StackView) -> set[str]:
@@ -346,12 +347,6 @@ def _volumes(view: _StackView) -> set[str]:
         *(f"{view.stack}_{key}" for file in files for key in file.get("volumes") or ()),
         *(label.removeprefix(mounts.PIN) for label in labels),
     }
-
-
-def _old_relays(document: Api) -> list[str]:
-    body = document["services"].get(relay.RELAY) or {}
-    is_old = is_old_relay(relay.labels_of(body), body.get("environment"), body.get("command"))
-    return [relay.RELAY] if is_old else []
 
 
 def _with_schedules(view: _StackView, given: Api, tools: Tools) -> dict[str, Any]:
@@ -510,40 +505,3 @@ def _waiting(view: _StackView, entries: Changes) -> list[str]:
         if is_cronjob(labels_of(service))
     ]
     return [name for name in waiting if entries.get(name, {}).get("action") == "unchanged"]
-
-
-def _data_to_inspect(
-    view: _StackView, given: Api, entries: Changes, steps: list[dict[str, Any]]
-) -> tuple[list[str], list[dict[str, Any]]]:
-    """Return `touched` and `data_questions`, and mark services with a lost pin as changed."""
-    for name in volumes.unplaced(given, view.cluster):
-        if entries.get(name, {}).get("action") == "unchanged":
-            entries[name] |= {"action": "changed", "reasons": ["config"], "changes": ["pin"]}
-    touched = {name for name, entry in entries.items() if entry["action"] in ("new", "changed")}
-    touched.update(name for step in steps for name in step["services"])
-    earlier = good_files(view.records)
-    release = Release(view.stack, compose.parse(given), touched, view.cluster, {}, earlier)
-    return sorted(touched), data.questions(release)
-
-
-def _manual_changes(
-    tools: Tools,
-    engine: Engine,
-    stack: str,
-    good: dict[str, Any],
-    entries: Changes,
-    snapshot: verdict.Snapshot,
-) -> dict[str, list[str]]:
-    """Return the manual changes since the last good release, by service."""
-    drifted = [n for n, e in entries.items() if "drift" in e["reasons"] and not e["unjudged"]]
-    if not drifted or not good.get("compose"):
-        return {}
-    text = compose.dump(deployable.redeployable(good["compose"]))
-    wanted = tools.rehearse(stack, text)
-    networks = {network["Id"]: network["Name"] for network in engine.get("/networks")}
-    running = {service["Spec"]["Name"]: service["Spec"] for service in snapshot.services}
-    return {
-        name: spec_diff.differences(wanted[full], running[full], networks)
-        for name in drifted
-        if (full := f"{stack}_{name}") in wanted and full in running
-    }

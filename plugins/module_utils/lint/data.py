@@ -12,10 +12,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ..model.api import Api
 from ..model.findings import Finding
 from ..model.nodes import GIVEN_UP
 from ..model.placement import Node, fit
-from ..release.volumes import pin_name
+from ..release.changes import ServiceChange
+from ..release.volumes import Cluster, pin_name, unplaced
 from ..stackfile import mounts
 from ..stackfile.compose import Service
 from ..stackfile.database_folders import is_database_folder
@@ -39,6 +41,17 @@ class Outcome:
     labels: dict[str, str] = field(default_factory=dict)
     folders: list[str] = field(default_factory=list)
     lines: list[str] = field(default_factory=list)
+
+
+def touched_services(
+    document: Api, entries: Mapping[str, ServiceChange], steps: Iterable[Api], cluster: Cluster
+) -> list[str]:
+    """Return the services that a release starts or changes. A lost pin becomes such a change."""
+    for name in unplaced(document, cluster):
+        if entries.get(name, {}).get("action") == "unchanged":
+            entries[name].update({"action": "changed", "reasons": ["config"], "changes": ["pin"]})
+    touched = {name for name, entry in entries.items() if entry["action"] in ("new", "changed")}
+    return sorted(touched.union(*(step["services"] for step in steps)))
 
 
 def questions(release: Release) -> list[dict[str, Any]]:

@@ -34,6 +34,12 @@ def is_old_relay(labels: Mapping[str, str], environment: object, command: object
     return _OF_THE_USER.sub("", running) != _OF_THE_USER.sub("", today)
 
 
+def old_relays(document: Api) -> list[str]:
+    body = document["services"].get(relay.RELAY) or {}
+    is_old = is_old_relay(relay.labels_of(body), body.get("environment"), body.get("command"))
+    return [relay.RELAY] if is_old else []
+
+
 def service_facts(listed: Collection[Api]) -> dict[str, Any]:
     """Return host.summarise_services, with the keys that `services` and container data need."""
     stacks = host.summarise_services(listed)

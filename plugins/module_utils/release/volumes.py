@@ -243,6 +243,13 @@ def pinned(stack: str, document: Api, cluster: Cluster, new: bool = True) -> dic
     return result
 
 
+def placed(
+    stack: str, document: Api, wishes: Mapping[str, Api], cluster: Cluster
+) -> dict[str, Any]:
+    """Return a stack file that is `prepared` and `pinned`. Raises ComposeError."""
+    return pinned(stack, prepared(stack, document, wishes, cluster), cluster)
+
+
 def _can_unite(service: compose.Service, mount: Mount, cluster: Cluster) -> bool:
     """Whether all tasks of a service belong on one node with a mount, and lose nothing there."""
     if service.mode != "replicated":

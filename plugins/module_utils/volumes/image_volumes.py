@@ -29,9 +29,9 @@ _NO_SNAPSHOTS = re.compile(r"""--save(?: +(?:""|'')| *$| +(?=--))""")
 
 
 def is_job(service: Service) -> bool:
-    """Return whether a service's tasks are meant to end. A job is no database server."""
+    """Return whether a service runs as a job. `may_end` says too little: many servers have it."""
     is_scheduled = schedule.LABEL in service.labels or schedule.is_cronjob(service.labels)
-    return is_scheduled or service.may_end or service.is_awaited or service.mode.endswith("-job")
+    return is_scheduled or service.is_awaited or service.mode.endswith("-job")
 
 
 def is_cache(service: Service) -> bool:
@@ -43,7 +43,7 @@ def is_cache(service: Service) -> bool:
 
 def unmounted(service: Service, declared: Iterable[str]) -> list[str]:
     """Return the `declared` VOLUMEs of which the stack file does not say what happens to them."""
-    if is_job(service) or is_cache(service):
+    if service.may_end or is_job(service) or is_cache(service):
         return []
     disposable = [*disposable_paths(service.labels), *disposable_paths(service.labels_inside)]
     paths = (path for path in data_paths(declared) if not is_under(path, disposable))
@@ -78,7 +78,7 @@ def _candidates(document: Api, jobs: Collection[str]) -> dict[str, Service]:
         name: service
         for name, service in compose.parse(document).services.items()
         if service.mode == "replicated" and service.replicas < 2
-        if not (name in jobs or name == relay.RELAY or is_job(service))
+        if not (name in jobs or name == relay.RELAY or service.may_end or is_job(service))
     }
 
 
