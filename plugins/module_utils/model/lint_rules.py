@@ -306,6 +306,10 @@ RULES: dict[str, Rule] = {
     "secret-empty": _guess(
         "with `dialect: compose`, an empty signing key or administrator's password"
     ),
+    "secret-public": _guard(
+        "in a first release, a public service's signing key or administrator's password that is "
+        "empty, an example's or a placeholder"
+    ),
     "env-lost": _barrier("an unset variable that has a value in the running stack"),
     "env-vault": _guard("an edit of an env file on the disk that production may need"),
     "staging-shared": _guard(

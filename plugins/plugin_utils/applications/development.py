@@ -15,6 +15,7 @@ from pathlib import Path
 
 from ...module_utils.model.findings import Finding, warning
 from ...module_utils.stackfile.schema import as_mapping
+from .env_advice import as_sentence, to_set
 from .model import Application, Service, place_in
 from .sources import Sources
 
@@ -179,7 +180,8 @@ def check_variables(
     for key, value in service.environment.items():
         if _DEBUG.fullmatch(f"{key}={value}") and key not in reported:
             right = _for_production(application, service, key, value)
-            remedy = f"Write {key}={right}." if right else "Write its value for production."
+            edit = f"write {key}={right}" if right else "write its value for production"
+            remedy = as_sentence(to_set(application, service, key, right) or edit)
             text = f"{name} runs with {key}={value} on a public route"
             place = application.place_of_variable(service, key)
             yield warning(place, text, remedy, RULE)

@@ -18,6 +18,7 @@ from ...module_utils.stackfile.routes import EDGE, full_name
 from ...module_utils.stackfile.schema import as_mapping, networks_of
 from . import data, debuggers, django, example_env, mounts, secrets, trust, wipes
 from .addresses import SITE, addresses_in, url_parts
+from .env_advice import to_set
 from .kinds import is_console, is_database
 from .model import Application, Service, place_in
 from .on_server import ServerApplication
@@ -49,11 +50,12 @@ def _addresses(application: Application, front: Collection[str], domain: str) ->
         own = [one for one in addresses if one.service.name == service.name]
         for address in own:
             place = application.place_of_variable(service, address.name, address.is_argument)
-            remedy = f"write {address.shown(domain)}"
+            shown = address.shown(domain)
+            remedy = to_set(application, service, address.name, shown) or f"write {shown}"
             if address.other:
                 remedy = f"If browsers use it, give {address.other} a route, and write its address."
             elif address.is_certain:
-                remedy = f"W{remedy[1:]}"
+                remedy = remedy[0].upper() + remedy[1:]
             else:
                 remedy = f"If clients use this address, {remedy}"
             yield warning(place, f"{address.name} does not name {domain}", remedy, rule)
@@ -70,14 +72,16 @@ def _addresses(application: Application, front: Collection[str], domain: str) ->
             ):
                 text = f"{unset.name} has no value, and the site's address is https://{domain}"
                 shown = unset.value.replace(SITE, domain)
-                remedy = f"If it tells {service.name} that address, set it to {shown}"
+                edit = to_set(application, service, unset.name, shown) or f"set it to {shown}"
+                remedy = f"If it tells {service.name} that address, {edit}"
                 yield warning(unset.place, text, remedy, rule)
 
 
 def _url_parts(application: Application, service: Service, domain: str) -> Iterator[Finding]:
     for name, right, _is_certain in url_parts(service):
         text = f"{name} is {service.environment[name]}, and the site's address is https://{domain}"
-        remedy = f"If it is a part of that address, write {right}."
+        edit = to_set(application, service, name, right) or f"write {right}"
+        remedy = f"If it is a part of that address, {edit}."
         yield warning(application.place_of_variable(service, name), text, remedy, "route-address")
 
 
@@ -105,6 +109,8 @@ def _repeats(
     ]
     for place, name in places if ports else ():
         text, remedy = f"{name} has the site's address on a laptop", f"Write https://{domain}"
+        if command := to_set(application, service, name):
+            remedy = f"To type its value with https://{domain}, {command}."
         yield warning(place, text, remedy, "route-address")
 
 

@@ -48,8 +48,8 @@ from ...module_utils.stackfile.definition_data import SECRET_KEYS, Definition
 from ...module_utils.stackfile.postgres_proxy import PROXY
 from ...module_utils.stackfile.routes import EDGE, labels_of
 from .. import _compat
+from ..applications import env_advice, on_server, public_secrets, unbuilt_files
 from ..applications import lint as application_lint
-from ..applications import on_server, unbuilt_files
 from ..databases import postgres
 from ..output import printing
 from ..stackfile import as_typed, env_files, instances, plain_stacks
@@ -262,7 +262,10 @@ def describe(
             Path(os.path.normpath(stored.root / key)): text.encode().decode("utf-8-sig")
             for key, text in stored.texts.items()
         }
-        plain.read.remarks += application_lint.check(paths, definition, known_values, copies)
+        linted = application_lint.check(paths, definition, known_values, copies)
+        if not running.get("running"):  # the data of a running stack depends on its secrets
+            linted += public_secrets.check(paths, definition, known_values, copies)
+        plain.read.remarks += env_advice.for_stack(linted, name)
         entry = entry_of(name, templar)
         if entry.folder != name and entry.folder not in {one.name for one in bundled.STACKS}:
             inherited = plain_stacks.names_of(folder, definition, stored).keys() - values.keys()

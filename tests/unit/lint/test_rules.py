@@ -583,7 +583,11 @@ def test_every_rule_has_a_case() -> None:
     elsewhere |= {"data-abandoned", "database-version"}  # tests/unit/volumes
     elsewhere |= {"env-lost"}  # test_supplied.py
     elsewhere |= {"env-dollar", "env-number"}  # test_typed_values.py
-    elsewhere |= {"env-vault", "env-shared", "staging-shared"}  # test_env_files.py, test_staging.py
+    elsewhere |= {
+        "env-vault",
+        "secret-public",
+        "staging-shared",
+    }  # test_env_files.py, test_staging.py
     elsewhere |= {"staging-equal"}  # test_cli_env.py
     # test_swarmkit.py
     elsewhere |= {"spec-rejected", "task-rejected", "place-cpus", "place-missing"}
