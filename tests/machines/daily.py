@@ -103,9 +103,9 @@ class Site:
         lab = cluster().machines
         python = f"{lab.gateway}:{lab.mirror_port}/debian-python:3.13"
         self.write(".env", f"SECRET_KEY={SECRET_KEY}\nALLOWED_HOSTS=.test\nPYTHON_IMAGE={python}\n")
-        self.succeed("init", ".", "--host", f"ops@{self.node.address}", "--domain", DOMAIN)
         if (self._saved / ".vault-password").exists():
             shutil.copy(self._saved / ".vault-password", self.folder)
+        self.succeed("init", ".", "--host", f"ops@{self.node.address}", "--domain", DOMAIN)
         self.edit("inventory/hosts.yml", " m1:", f" {self.node.name}:")
         variables = (self.folder / VARIABLES).parent
         for name in ("lab.yml", "shared"):  # the lab's key and mirror

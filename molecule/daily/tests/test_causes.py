@@ -15,11 +15,12 @@ def environment():
     return cluster().service(WEB)["TaskTemplate"]["ContainerSpec"]["Env"]
 
 
-def test_a_clone_without_dotenv_is_rejected_and_an_empty_value_passes(site):
+def test_a_clone_without_the_values_is_rejected_and_an_empty_value_passes(site):
     dotenv = (site.folder / ".env").read_text()
     image = dotenv.partition("PYTHON_IMAGE=")[2].strip()
     site.merge(VARIABLES, {f"{STACK}_env": {"PYTHON_IMAGE": image}})  # the lab's mirror
     (site.folder / ".env").unlink()
+    (site.folder / VARIABLES).with_name(f"00-env-{STACK}.yml").unlink()
     tasks = site.tasks()
     for options in (["--dry-run"], []):
         run = site.run("deploy", *options)
@@ -37,7 +38,7 @@ def test_a_clone_without_dotenv_is_rejected_and_an_empty_value_passes(site):
 def test_a_rollback_may_return_to_a_release_without_a_variable(site):
     site.merge(COMPOSE, {"services": {"web": {"environment": {"MODE": "${MODE:-plain}"}}}})
     site.succeed("deploy")
-    site.edit(".env", "SECRET_KEY=", "MODE=fancy\nSECRET_KEY=")
+    site.succeed("env", "set", "MODE=fancy")
     site.succeed("deploy")
     site.succeed("rollback")
     assert "MODE=plain" in environment()

@@ -1,4 +1,4 @@
-"""A colleague rotates secrets with `env set`, and the first clone cannot undo that unnoticed."""
+"""A colleague rotates secrets with `env set`, and the first clone cannot undo that."""
 
 import os
 import shutil
@@ -75,7 +75,7 @@ def test_a_colleagues_clone_rotates_a_secret_in_production_and_in_staging(site, 
     tasks = cluster().stack_tasks(STACK)
     for command in ("deploy", "apply"):
         run = succeed(site.folder, command, "--stack", STACK)
-        assert "SECRET_KEY" in "\n".join(run.output.splitlines()[-12:]), run.output
+        assert "[env-vault]" not in run.output
         assert SECRET_KEY not in run.output
     assert (cluster().stack_tasks(STACK), running_key(site, STACK)) == (tasks, NEW[STACK])
 
@@ -85,9 +85,9 @@ def test_a_release_in_a_terminal_takes_the_edited_file_when_its_user_says_so(sit
     export(site)
     site.edit(".env", SECRET_KEY, "new-key-from-the-disk")
     with terminals.in_terminal(["deploy"], cwd=site.folder, env=VARIABLES) as terminal:
-        terminal.expect(r"(?s)SECRET_KEY.*/disk:")
+        terminal.expect(r"(?s)SECRET_KEY.*yes/no")
         time.sleep(1)  # Ansible discards what is typed before it reads
-        terminal.type("disk\r")
+        terminal.type("yes\r")
         assert terminal.wait() == 0, terminal.text
     assert running_key(site, STACK) == "new-key-from-the-disk"
     (site.folder / ".env").unlink()

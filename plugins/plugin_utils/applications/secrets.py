@@ -29,7 +29,7 @@ _SIGNING = (
     r"|(?:APP|AUTH|JWT|SESSION|COOKIE|MASTER|SIGNING|ENCRYPTION)_KEYS?)"
 )
 _NEEDED = re.compile(rf"(?i){_SIGNING}|\w*(?:ADMIN|SUPERUSER|POSTGRES)_PASS(?:WORD)?")
-_PLACEHOLDER = re.compile(
+PLACEHOLDER = re.compile(
     r"(?i).*(?:change.?(?:me|this|it)|replace.?(?:me|with)|insecure).*|example|admin|root|postgres"
     r"|(?:my|your|some|strong|super|not)?[a-z_-]{0,12}(?:password|secret|salt)(?:.?key)?\d{0,4}"
     r"|1234\d*|(.)\1{2,}|<.*>|(?:my|your|dev|test)[a-z_-]*(?:key|token|here)|dev|test|guest|\w+admin"
@@ -77,7 +77,7 @@ def _pattern(application: Application, secret: str) -> re.Pattern[str]:
         for name, text in one.environment.items()
         if re.search(r"(?i)(?:USER|NAME|DB|DATABASE|HOST|ENV)$", name)
     }
-    if len(secret) > 5 and secret not in names and not _PLACEHOLDER.fullmatch(secret):
+    if len(secret) > 5 and secret not in names and not PLACEHOLDER.fullmatch(secret):
         return re.compile(rf"(?:(?<!\w)|(?<=-p)){word}")
     return re.compile(
         rf"(?m)\w*:{re.escape(secret)}@|\s-[pa] ?{word}|^\w*AUTH=\w+[/:]{word}"
@@ -145,7 +145,7 @@ class _Known:
     def reason(self, name: str, secret: str, place: str) -> str:
         if secret in self.examples:
             return f"the value of {self.examples[secret]}"
-        if _PLACEHOLDER.fullmatch(secret):
+        if PLACEHOLDER.fullmatch(secret):
             return "a placeholder"
         # Only the stack's services reach a database, and a short key may be a name.
         is_worth = _NEEDED.fullmatch(name) or "PASS" in name or len(secret) >= 16
@@ -162,7 +162,7 @@ def _secrets_of(service: Service) -> Iterator[tuple[str, str]]:
     for name, text in service.environment.items():
         # A placeholder for another party's secret only leaves a feature off.
         is_unused = re.search("SMTP|MAIL|STRIPE|CAPTCHA", name) and (
-            _PLACEHOLDER.fullmatch(text) or re.search("(?i)password|secret|key", text)
+            PLACEHOLDER.fullmatch(text) or re.search("(?i)password|secret|key", text)
         )
         is_secret = SECRET.fullmatch(name) and not text.startswith(("/", "./")) and not is_unused
         for secret in _IN_URL.findall(text) or ([text] if is_secret else []):
@@ -217,7 +217,7 @@ def check_known(application: Application, built: Mapping[str, Sources]) -> Itera
     named += [_shown(application, one, "in the code") for one in in_code]
     if named:
         remedy = (
-            "Give them your own values in an env file that git ignores, and change every place of "
+            "Give them your own values with `monsterstack env set`, and change every place of "
             "one value together. A database that exists keeps its old password until you change "
             "it there, and encrypted data needs its old key."
         )

@@ -21,8 +21,10 @@ from . import secret_marks
 _SECRET = re.compile(r"PASS|PWD|SECRET|KEY|TOKEN|SALT|PEPPER|DSN|WEBHOOK|CREDENTIAL|PRIVATE|AUTH$")
 # The application chooses these secrets itself, unless another party has _ISSUED them.
 _OWN = re.compile(
-    r"(?:PASS(?:WORD|WD)?|PWD|SALT|PEPPER|(?:^|_)(?:APP|AUTH|ENCRYPTION|LOGGED_IN|NONCE|SIGNING)_KEY"
-    r"|(?:^|DJANGO_|FLASK_|APP_)SECRET_KEY(?:_BASE)?|(?:^|APP_|AUTH_|COOKIE_|JWT_|SESSION_)SECRET)$"
+    r"(?:PASS(?:WORD|WD)?|PWD|SALT|PEPPER"
+    r"|(?:^|_)(?:APP|AUTH|ENCRYPTION|JWT|LOGGED_IN|NONCE|SIGNING)_KEY"
+    r"|(?:^|DJANGO_|FLASK_|APP_)SECRET_KEY(?:_BASE)?"
+    r"|(?:^|APP_|AUTH_|COOKIE_|JWT_|SESSION_)SECRET(?:_KEY)?)$"
 )
 _ISSUED = re.compile(r"SMTP|MAIL|CLIENT|AWS|S3|LDAP|OAUTH|OIDC|API|STRIPE|CAPTCHA|WEBHOOK|PROXY")
 _ADDRESS = re.compile(

@@ -13,18 +13,22 @@ from dataclasses import replace
 from pathlib import Path
 
 from ansible import constants
+from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.images import build_contexts
-from ...module_utils.stackfile.definition import FILE
+from ...module_utils.stackfile.definition import FILE, VARIABLE
 from ...module_utils.stackfile.definition_data import Definition
-from ..applications import on_server
+from ..applications import on_server, public_secrets
+from ..applications.env_advice import source_of
+from ..applications.model import Application
 from ..applications.secrets import example_of
 from ..env import encrypted_files, local_edits, stack_vault
 from ..env.stack_vault import StackVault
-from ..stackfile import env_files
+from ..stackfile import env_files, env_text
 from ..stackfile.env_files import EnvFile, Stored
 from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
+from ..stackfile.selection import content_of
 from . import compose_project, project
 from .project import PASSWORD, File, text_or_empty
 
@@ -81,21 +85,47 @@ def for_new_stack(folder: Path, inventory: Path, stack: str, is_new_project: boo
     Raises OSError and ValueError.
     """
     home = folder / "stacks" / stack
-    files = [str(path) for path in compose_project.listed_files(home / FILE)]
-    plain = on_server.read(home, Definition(dialect="compose", files=files), {}, stack)
+    definition = Definition.of(content_of(DataLoader(), str(home / FILE))[VARIABLE])
+    plain = on_server.read(home, definition, {}, stack)
     vault = StackVault(inventory, stack, plain.value_files, Stored.of(home, {}))
     texts = dict(_first_texts(plain, vault.stored))
+    application = Application(compose_project.listed_files(home / FILE))
+    renewed = _renew_known_secrets(texts, application, definition, vault)
     if vault.path.exists() or not texts:
         return []
     vault, lines = prepared(replace(vault, project=folder if is_new_project else None), plain)
     vault.store(texts)
     copied = [key for key in texts if (folder / key).exists()]
     origin = f", copied from {', '.join(copied)}" if copied else ""
-    return [
-        *lines,
+    lines.append(
         f"Production's values are in {vault.stored.key(vault.path)}{origin}. Change them with "
-        "`monsterstack env set`.",
-    ]
+        "`monsterstack env set`."
+    )
+    if renewed:
+        lines.append(
+            f"Production gets random values for {', '.join(renewed)}, which anybody could know. "
+            "`monsterstack env list --show-values` prints them."
+        )
+    return lines
+
+
+def _renew_known_secrets(
+    texts: dict[str, str], application: Application, definition: Definition, vault: StackVault
+) -> list[str]:
+    """Put random values into `texts`, and return their names. Raises ValueError."""
+    files, stored = {file.path: file for file in vault.files}, vault.stored
+    renewed = {}
+    for known in public_secrets.find(application, definition):
+        source = source_of(application, known.service, known.name)
+        if source and source.file in files and not public_secrets.is_repeated(application, known):
+            renewed[source] = public_secrets.random_value(known.name)
+    names = []
+    for source, value in renewed.items():
+        key, file = stored.key(source.file), files[source.file]
+        if key in texts or not os.path.lexists(file.path):
+            texts[key] = env_text.with_value(texts.get(key, ""), source.name, value, file.formats)
+            names.append(source.name)
+    return names
 
 
 def _first_texts(plain: PlainStack, stored: Stored) -> Iterator[tuple[str, str]]:

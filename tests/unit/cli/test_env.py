@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 
 import pytest
@@ -56,31 +57,108 @@ def test_a_secret_from_standard_input_reaches_the_vault_and_no_output(tmp_path):
     assert 'API_KEY="it\'s {{ new }} \\$HOME\\n{# 2 #}"\nTITLE=Blog\n' in listed
 
 
-@pytest.mark.extended
-def test_env_edits_the_local_file_and_after_an_export_the_vault_copy(tmp_path):
+def test_env_changes_the_vault_and_never_the_file_on_the_disk(tmp_path):
     project(tmp_path)
-    dotenv = tmp_path / ".env"
     run(tmp_path, "env", "set", "API_KEY=a", "--dry-run")
-    assert dotenv.read_text() == DOTENV
+    assert not (tmp_path / VAULT).exists()
     output = run(tmp_path, "env", "set", "API_KEY=a", "TITLE=Blog")
     assert ("API_KEY in .env" in output, "TITLE" in output, OLD in output) == (True, False, False)
-    assert dotenv.read_text() == DOTENV.replace(OLD, "a")
-    assert not (tmp_path / VAULT).exists()
-    run(tmp_path, "export-credentials")
+    assert "monsterstack deploy --stack blog --values-only" in output
     assert attempt(tmp_path, "env", "edit", EDITOR="sed -i s/=a/=b/").returncode == 0
-    assert dotenv.read_text() == DOTENV.replace(OLD, "b")
-    dotenv.write_text("TITLE=Laptop\n")
     run(tmp_path, "env", "unset", "TITLE")
-    assert dotenv.read_text() == "TITLE=Laptop\n"
+    assert (tmp_path / ".env").read_text() == DOTENV
     assert rendered(tmp_path, "blog")["environment"] == {"API_KEY": "b"}
 
 
+def test_the_first_env_set_gives_a_plain_project_a_vault_password(tmp_path):
+    files = {
+        "ansible.cfg": "[defaults]\ninventory = inventory\n",
+        "inventory/hosts.yml": "managers: {hosts: {m1: {ansible_host: 192.0.2.11}}}",
+        "inventory/group_vars/all.yml": "{stacks: [blog], stacks_dir: stacks}",
+        "stacks/blog/stack.yml": "services: {web: {image: 'web:1', env_file: .env}}",
+        "stacks/blog/.env": "API_KEY=test\nTITLE=Blog\n",
+    }
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    run(tmp_path, "env", "set", "API_KEY=live")
+    assert (tmp_path / "stacks/blog/.env").read_text() == files["stacks/blog/.env"]
+    assert "/.vault-password" in (tmp_path / ".gitignore").read_text().splitlines()
+    assert rendered(tmp_path, "blog")["environment"] == {"API_KEY": "live", "TITLE": "Blog"}
+
+
 @pytest.mark.extended
-def test_a_clone_without_the_file_is_told_to_export_it_first(tmp_path):
+def test_a_value_that_changes_an_image_is_released_with_the_working_tree(tmp_path):
+    project(tmp_path, image="web:${VERSION:-1}")
+    assert run(tmp_path, "env", "set", "VERSION=2").endswith("monsterstack deploy --stack blog\n")
+
+
+def initialised(folder, dotenv, **web):
+    web = {"image": "web:1", "expose": [80], "env_file": [".env"], **web}
+    (folder / "compose.yml").write_text(json.dumps({"services": {"web": web}}))
+    (folder / ".gitignore").write_text(".env\n")
+    (folder / ".env").write_text(dotenv)
+    return run(
+        folder, "init", ".", "--stack", "blog", "--host", "root@192.0.2.11", "--domain", "blog.test"
+    )
+
+
+def test_init_copies_the_values_and_replaces_a_known_signing_key(tmp_path):
+    laptop = "SECRET_KEY=changeme\nDEBUG=true\n"
+    assert "`monsterstack env set --stack blog DEBUG=false`" in initialised(tmp_path, laptop)
+    assert (tmp_path / ".env").read_text() == laptop
+    (tmp_path / ".env").unlink()
+    environment = rendered(tmp_path, "blog")["environment"]
+    assert (environment["DEBUG"], len(environment["SECRET_KEY"])) == ("true", 64)
+
+
+def test_an_edit_on_the_disk_is_rejected_until_a_printed_command_answers(tmp_path):
+    initialised(tmp_path, DOTENV)
+    for value, choice in (("rotated", 0), ("laptop", 1)):
+        (tmp_path / ".env").write_text(DOTENV.replace(OLD, value))
+        done = attempt(tmp_path, "deploy", "--yes", "--force")
+        assert (done.returncode, "[env-vault]" in done.stdout) == (2, True), done.stdout
+        assert value not in done.stdout
+        run(tmp_path, *re.findall("`monsterstack (.*?)`", done.stdout)[choice].split())
+    assert rendered(tmp_path, "blog")["environment"]["API_KEY"] == "rotated"
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("words", [["rollback"], ["deploy", "--values-only"]])
+def test_a_run_that_releases_no_files_asks_nothing(tmp_path, words):
+    initialised(tmp_path, DOTENV)
+    (tmp_path / ".env").write_text("NEW=1\n")
+    output = attempt(tmp_path, *words).stdout
+    assert ("env-vault" in output, "Gather facts" in output) == (False, True), output
+
+
+def test_a_preview_on_a_runner_gets_stable_values_of_its_own(tmp_path):
+    secret = "made-up-4f9a2c71d8e3"
+    dotenv = f"# OLD={secret}\nSECRET_KEY={secret}\nSTRIPE_KEY={secret}1\nTITLE=My blog\n"
+    initialised(tmp_path, dotenv + f"DATABASE_URL=postgres://a:{secret}2@db.example.net/a\n")
+    (tmp_path / ".env").unlink()
+
+    def preview(*shared):
+        stacks = [{"name": "blog-pr-1", "from": "blog", "shared": shared}, "edge"]
+        (tmp_path / "inventory/group_vars/all/preview.yml").write_text(
+            json.dumps({"stacks": stacks})
+        )
+        return rendered(tmp_path, "blog-pr-1")["environment"]
+
+    first = preview()
+    assert secret not in str(first)
+    assert (first["STRIPE_KEY"], first["DATABASE_URL"], first["TITLE"]) == ("", "", "My blog")
+    assert preview("STRIPE_KEY") == {**first, "STRIPE_KEY": f"{secret}1"}
+    run(tmp_path, "env", "set", "STRIPE_KEY=test")
+    assert preview() == {**first, "STRIPE_KEY": "test"}
+
+
+@pytest.mark.extended
+def test_a_clone_without_the_file_is_told_to_import_it_elsewhere(tmp_path):
     project(tmp_path)
     (tmp_path / ".env").unlink()
     assert "Warning: this clone had no .env" in run(tmp_path, "env", "set", "API_KEY=a")
-    assert (tmp_path / ".env").stat().st_mode & 0o777 == 0o600
+    assert not (tmp_path / ".env").exists()
 
 
 @pytest.mark.extended
@@ -123,4 +201,4 @@ def test_a_new_staging_is_rejected_until_it_shares_only_what_is_declared(tmp_pat
     run(tmp_path, "env", "set", "-s", "blog-staging", "S3_BUCKET=try")
     assert (tmp_path / ".env").read_text() == DOTENV
     assert lint(shared=["SMTP_PASSWORD"]) == (False, False)
-    assert lint(shared=[], lint={}) == (False, True)
+    assert lint(shared=[]) == (True, True)

@@ -60,7 +60,6 @@ def test_a_clone_releases_the_same_from_the_exported_files(root, has_repository)
         (root / name).unlink()
     after, stored = read(root, texts)
     assert released(after) == released(before)
-    assert not env_files.check_copies("shop", after.env_files, stored)
 
 
 def test_a_differing_local_file_replaces_the_vault_copy_only_on_request(root):
@@ -68,8 +67,6 @@ def test_a_differing_local_file_replaces_the_vault_copy_only_on_request(root):
     (root / ".env").write_text("KEY=laptop\n")
     after, stored = read(root, PRIVATE)
     assert released(after) == released(before)
-    found = env_files.check_copies("shop", after.env_files, stored)
-    assert [(one.where, one.rule) for one in found] == [(".env", "env-vault")]
     assert env_files.exported(after.env_files, stored, replaces=False) == {}
     assert env_files.exported(after.env_files, stored, replaces=True) == {".env": "KEY=laptop\n"}
 
@@ -77,15 +74,6 @@ def test_a_differing_local_file_replaces_the_vault_copy_only_on_request(root):
 @pytest.mark.parametrize("given", ["A=1", [".env"], {".env": {"A": 1}}])
 def test_env_files_must_be_a_mapping_of_paths_to_strings(given):
     assert env_files.check_variable("shop_env_files", given)
-
-
-def test_a_difference_names_its_variables_and_no_value(root):
-    (root / ".env").write_text("# only a comment\nKEY=k\n")
-    (root / "web.env").write_text("MAIL=rotated\nNEW=1\n")
-    plain, stored = read(root, PRIVATE)
-    (found,) = env_files.check_copies("shop", plain.value_files, stored)
-    assert (found.where, "MAIL, NEW" in found.problem) == ("web.env", True)
-    assert "rotated" not in str(found)
 
 
 def test_every_ignored_file_that_a_clone_needs_is_exported_or_named(root):

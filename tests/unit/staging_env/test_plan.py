@@ -15,10 +15,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.dotenv import read_dotenv
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.derived_values import (
     Deriver,
-    as_dotenv,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import (
     instances,
@@ -74,9 +72,14 @@ def test_equal_passwords_stay_equal_and_an_existing_one_is_kept():
     assert derive(values, {"DB_PASSWORD": "kept"})["URL"] == "mysql://a:kept@db"
 
 
-def test_env_values_survive_a_round_trip_through_a_dotenv_file():
-    values = {"A": "a \"b\" 'c' $d ${e} \\ #f\ng", "B": "", "C": "*"}
-    assert read_dotenv(as_dotenv(values), {}, {}).values == values
+def test_one_key_gives_each_instance_the_same_secrets_again():
+    def password(stack, key):
+        deriver = Deriver(stack, "", [], [], key=key)
+        deriver.learn({"DB_PASSWORD": "production"}, {})
+        return deriver.derived({"DB_PASSWORD": "production"})["DB_PASSWORD"]
+
+    assert password("a", "key") == password("a", "key")
+    assert len({password("a", "key"), password("b", "key"), password("a", "other")}) == 3
 
 
 def test_a_domain_replaces_the_first_host_and_drops_other_redirects():
@@ -87,11 +90,18 @@ def test_a_domain_replaces_the_first_host_and_drops_other_redirects():
 
 OWN, ERROR = {".env": "A=2"}, ["staging-shared"]
 SHARING = {
-    "an earlier instance": ({}, {}, "", ["env-shared"]),
+    "a preview's volume": ({"volumes": ["fixed:/a"]}, OWN, "", ERROR),
+    "a folder that it only reads": ({"volumes": ["/srv/a:/c:ro"]}, OWN, "", ERROR),
+    "a volume that it runs with": ({"volumes": ["used:/a"]}, OWN, "", []),
     "its own values": ({}, OWN, "b", []),
     "a missing vault file": ({}, {}, "b", ERROR),
     "a later env file": ({"env_file": "../../more.env"}, OWN, "b", ERROR),
-    "its own volumes": ({"volumes": ["own:/a", "/srv/try:/b", "/srv/a:/c:ro"]}, OWN, "b", []),
+    "its own volumes": (
+        {"volumes": ["own:/a", "/srv/try:/b", "/etc/localtime:/c:ro"]},
+        OWN,
+        "b",
+        [],
+    ),
     "a volume's fixed name": ({"volumes": ["fixed:/a"]}, OWN, "b", ERROR),
     "a folder of the host": ({"volumes": ["/srv/data:/a"]}, OWN, "b", ERROR),
 }
@@ -103,14 +113,15 @@ def test_env_files_and_volumes_shared_with_an_instance_are_reported(
 ):
     folder = tmp_path / "stacks/shop"
     folder.mkdir(parents=True)
-    volumes = {"own": {}, "fixed": {"name": "data"}}
+    volumes = {"own": {}, "fixed": {"name": "data"}, "used": {"name": "old"}}
     document = {"services": {"web": {"image": "web:1", **web}}, "volumes": volumes}
     (folder / "compose.yml").write_text(json.dumps(document))
     for file in (folder / ".env", tmp_path / "more.env"):
         file.write_text("A=1")
     stored = Stored.of(folder, {f"stacks/shop/{name}": text for name, text in own.items()})
     plain = plain_stacks.read(folder, Definition(dialect="compose"), {}, "try", stored)
-    found = instances.check(Listed("try", "shop", {}, domain), plain, stored, ["A"])
+    state = {"running": {"web": {"volumes": {"/a": "old"}}}} if "used" in str(web) else {}
+    found = instances.check(Listed("try", "shop", {}, domain), plain, stored, ["A"], state)
     assert [one.rule for one in found] == rules
 
 
