@@ -20,7 +20,8 @@ breaking_changes:
   - >-
     A first release is rejected if a public service's signing key or administrator's password is
     empty, an example's or a placeholder (``secret-public``), so nobody can log in with it. ``init``
-    generates those that come from an env file. Run ``monsterstack env set NAME``.
+    generates those that come from an env file. Run ``monsterstack env set NAME``. An offline lint
+    cannot tell that a stack runs, so add ``-e skip_checks=secret-public`` to an older ``ci/lint``.
 minor_changes:
   - >-
     ``init`` and ``add`` copy production's values into the vault, so a clone needs no ``.env``.

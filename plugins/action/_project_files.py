@@ -62,7 +62,10 @@ class ActionModule(ControllerAction):
             created = [name for name in files if name not in kept]
             for name in () if dry else created:
                 project.create(folder / name, files[name])
-            if not dry and f"stacks/{plan.linted}/{FILE}" in created:
+            is_new_stack = f"stacks/{plan.linted}/{FILE}" in created
+            if is_new_stack and dry:
+                plan.lines.append("Production would get its own copy of the values, in the vault.")
+            elif is_new_stack:
                 is_new = "ansible.cfg" in files
                 inventory = folder / "inventory" if is_new else Path(task_vars["inventory_dir"])
                 plan.lines.extend(first_vault.for_new_stack(folder, inventory, plan.linted, is_new))

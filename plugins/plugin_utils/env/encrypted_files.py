@@ -54,7 +54,7 @@ def dumped(content: Mapping[str, Any]) -> str:
     return yaml.dump(dict(content), Dumper=_Dumper, explicit_start=True, sort_keys=False)
 
 
-def read(path: Path, project: Path | None = None) -> dict[str, Any]:
+def read(path: Path, project: Path | None = None, may_be_plain: bool = False) -> dict[str, Any]:
     """Return a vault file's variables; none if it is missing. Raises OSError and ValueError.
 
     The password is that of the other `project`, or else this run's.
@@ -62,10 +62,12 @@ def read(path: Path, project: Path | None = None) -> dict[str, Any]:
     if not path.exists():
         return {}
     text = path.read_text("utf-8", "replace")
-    if not text.startswith("$ANSIBLE_VAULT;"):
+    is_encrypted = text.startswith("$ANSIBLE_VAULT;")
+    if not (is_encrypted or may_be_plain):
         raise ValueError(f"{path} is not a vault file. Name another with -e export_file=FILE.")
     try:
-        return dict(yaml.load(_vault("decrypt", text, project), _Loader) or {})
+        text = _vault("decrypt", text, project) if is_encrypted else text
+        return dict(yaml.load(text, _Loader) or {})
     except (yaml.YAMLError, TypeError):
         # The parser's message would quote a secret.
         raise ValueError(f"{path} holds no variables. Fix it with ansible-vault edit.") from None

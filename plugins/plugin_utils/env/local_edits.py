@@ -66,14 +66,15 @@ def edited(
 ) -> list[str]:
     """Return the values that were added on the disk, or that have left production's value.
 
-    Without a baseline, each difference counts unless the vault lists it as `separate`.
+    A new difference that no edit explains counts too, unless the vault lists it as `separate`.
     """
     names = differing(disk, production)
     if baseline is None:
         return [name for name in names if name not in separate]
     before = baseline.digests
     own = {name for name in baseline.own if before.get(name) not in (None, production.get(name))}
-    return [name for name in names if disk.get(name) != before.get(name) and name not in own]
+    changed = {name for name in differing(disk, before) if name not in own}
+    return [name for name in names if name in changed or name not in (*baseline.own, *separate)]
 
 
 def next_baseline(disk: Digests, production: Digests, unanswered: Collection[str]) -> Baseline:
@@ -155,7 +156,7 @@ def findings(edits: Edits, problems: Iterable[str], options: str) -> list[Findin
         f"To give it to production, run `monsterstack env import {options}`. To keep it for this "
         f"computer, run `monsterstack env ignore {options}`."
     )
-    text = "it has changed on the disk, and production has its own values in the vault"
+    text = "the disk has a change that production's copy in the vault lacks"
     errors = [error(describe(key, names), text, remedy, RULE) for key, names in edits.items()]
     for problem in problems:
         unread = f"they cannot be compared with production's: {problem.rstrip('.')}"

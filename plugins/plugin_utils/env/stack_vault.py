@@ -100,7 +100,8 @@ class StackVault:
 
     def _encrypted(self, after: Stored) -> str:
         encrypted_files.check_place(self.path)
-        content, stored = encrypted_files.read(self.path, self.project), self.stored
+        stored = self.stored
+        content = encrypted_files.read(self.path, self.project, may_be_plain=True)
         variable = inventory_variable(self.stack, PART)
         elsewhere = {*stored.derived, *stored.borrowed}
         known = {key: text for key, text in stored.texts.items() if key not in elsewhere}

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 
 from ansible.errors import AnsibleOptionsError
@@ -43,7 +44,8 @@ def settled(display: Display, context: Context) -> tuple[Stacks, list[Finding]]:
             local = vault.local_files()
             edits = local.edits()
             if not is_dry:
-                local.remember(edits)
+                with suppress(OSError):  # a read-only clone keeps its earlier baseline
+                    local.remember(edits)
             if edits and not (lints or is_dry):
                 unanswered = _ask(display, vault, edits)
                 has_changed, edits = has_changed or unanswered != edits, unanswered

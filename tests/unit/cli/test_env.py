@@ -4,6 +4,7 @@ import json
 import os
 import re
 import subprocess
+import time
 
 import pytest
 import yaml
@@ -11,6 +12,7 @@ import yaml
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold.compose_project import (
     SETTINGS,
 )
+from tests.unit.cli.test_terminal import in_terminal
 from tests.unit.scaffold.test_addition import rendered, run
 from tests.unit.scaffold.test_compose_project import CLONE, COMMAND, plan, write
 
@@ -121,6 +123,20 @@ def test_an_edit_on_the_disk_is_rejected_until_a_printed_command_answers(tmp_pat
         assert value not in done.stdout
         run(tmp_path, *re.findall("`monsterstack (.*?)`", done.stdout)[choice].split())
     assert rendered(tmp_path, "blog")["environment"]["API_KEY"] == "rotated"
+
+
+@pytest.mark.parametrize(("answer", "released"), [("yes", "rotated"), ("no", OLD)])
+def test_a_terminal_asks_once_whether_production_gets_an_edit(tmp_path, answer, released):
+    initialised(tmp_path, DOTENV)
+    (tmp_path / ".env").write_text(DOTENV.replace(OLD, "rotated"))
+    inherited = {k: v for k, v in os.environ.items() if not k.startswith("ANSIBLE_")}
+    with in_terminal(["apply"], cwd=tmp_path, env=inherited | CLONE) as terminal:
+        terminal.expect(r"(?s)API_KEY.*yes/no")
+        time.sleep(1)  # Ansible discards what is typed before it reads
+        terminal.type(f"{answer}\r")
+        terminal.wait()  # the server does not exist
+    assert "[env-vault]" not in terminal.text
+    assert rendered(tmp_path, "blog")["environment"]["API_KEY"] == released
 
 
 @pytest.mark.extended

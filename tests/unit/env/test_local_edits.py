@@ -35,6 +35,9 @@ class Clone:
     def pull(self, text):
         self.vault = replace(self.vault, stored=self.vault.changed({".env": text}))
 
+    def replace(self, text):
+        self.vault = replace(self.vault, stored=Stored(self.root, {".env": text}))
+
     def ignore(self, _text):
         stored = self.vault.store({}, self.vault.local_files().edits())
         self.vault = replace(self.vault, stored=stored)
@@ -82,6 +85,7 @@ STEPS = {
     "env set of the edited variable": (["disk A=9 B=2", "set A=5 B=2"], []),
     "an ignored edit, edited again": (["disk A=9 B=2", "ignore", "disk A=8 B=2"], []),
     "an imported edit, taken back": (["disk A=9 B=2", "take", "disk A=1 B=2"], ["A"]),
+    "a vault that env has not written": (["replace A=leaked B=2"], ["A"]),
     "a colleague's changes": (["pull A=live C=3"], []),
     "a colleague's change of an edited value": (["disk A=9 B=2", "pull A=live B=2"], ["A"]),
     "an older file in a new clone": (["disk A=9 B=2", "take", "disk A=1 B=2", "clone"], []),

@@ -215,7 +215,7 @@ def test_init_asks_for_the_service_and_its_project_passes_the_lint(tmp_path):
     assert code == 0, output
     assert {name: (tmp_path / name).read_text() for name in files} == files
     assert {"mine", "/credentials/"} < set((tmp_path / ".gitignore").read_text().splitlines())
-    assert len([name for name in contents(tmp_path) if "artifacts" not in name]) == 10
+    assert len([name for name in contents(tmp_path) if "artifacts" not in name]) == 13
     settings = yaml.safe_load((tmp_path / compose_project.SETTINGS).read_text())
     assert settings["edge_env"] == {"ACME_EMAIL": "ops@blog.test"}
 
