@@ -53,6 +53,8 @@ def test_a_service_that_is_renamed_with_its_volume_is_rejected_until_it_keeps_th
 
 
 def test_postgres_in_a_plain_file_keeps_its_rows_and_its_major_version(make_site):
+    # The lab's images have no PG_MAJOR, so their tags give the version.
+    cluster().lab("mirror", "library/postgres:17", "library/postgres:16")
     site, image = make_site(PlainSite), f"{growth.mirror()}/library/postgres"
     database = {"image": f"{image}:17", "environment": {"POSTGRES_PASSWORD": "made-up-4f9a2c71"}}
     site.add_services(db=database)
