@@ -23,27 +23,27 @@ SPEC: dict[str, Any] = {
 
 
 class ActionModule(ControllerAction):
-    """Starts a further run for each service, or names its command if that cannot work."""
+    """Starts a further run, or names its command if that cannot work."""
 
     spec = SPEC
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        for service in args["services"]:
-            if not (_can_run() and self._keep(args["stack"], service, task_vars)):
-                command = keep_command(args["stack"], service)
-                return printing.refuse(
-                    self, f"The data is not kept yet. To keep it, run: {command}"
-                )
-        return {"changed": True}
+        stack, services = args["stack"], args["services"]
+        service = services[0] if len(services) == 1 else ""
+        if _can_run() and self._keep(stack, service, task_vars):
+            return {"changed": True}
+        command = keep_command(stack, service)
+        return printing.refuse(self, f"The data is not kept yet. To keep it, run: {command}")
 
     def _keep(self, stack: str, service: str, task_vars: dict[str, Any]) -> bool:
+        chosen: dict[str, Any] = {"service": service} if service else {}
         return further_run.run(
             "volume_keep",
             partial(printing.say, self._display, quoted=True),
             values=Variables(self._templar, task_vars),
             own=list(_compat.extra_variables()),
             stack=stack,
-            service=service,
+            **chosen,
         )
 
 

@@ -39,12 +39,14 @@ MOST_NAMED = 6
 class Task:
     """A scanned task. `node` is its host in the inventory, and `service` its short name.
 
-    `excused` has the paths and patterns that were taken out of `writes`.
+    `excused` has the paths and patterns that were taken out of `writes`. With `is_removed`, the
+    release's stack file no longer has the service.
     """
 
     node: str
     writes: TaskWrites
     excused: tuple[str, ...] = ()
+    is_removed: bool = False
 
     @property
     def stack(self) -> str:
@@ -56,7 +58,7 @@ class Task:
 
     def without(self, paths: Sequence[str]) -> Task:
         """Return the task without the data at or below these paths or patterns."""
-        return Task(self.node, self.writes.without(paths), (*self.excused, *paths))
+        return replace(self, writes=self.writes.without(paths), excused=(*self.excused, *paths))
 
     def without_copied(self, paths: Sequence[str]) -> Task:
         """Return the task without these paths, which name the files of a folder with code."""
@@ -228,15 +230,18 @@ def paths_by_service(found: Iterable[Loss]) -> dict[tuple[str, str], list[str]]:
 def remedies(found: Sequence[Loss]) -> list[str]:
     """Return the last lines of a rejection: how to lose the data, and how to keep it."""
     paths = paths_by_service(found)
+    removed = sorted({loss.task.service for loss in found if loss.task.is_removed})
     lines = [
         f"If {service} can do without it, deploy this under its 'labels': "
         f"{DISPOSABLE}: {','.join(patterns)}"
         for (_stack, service), patterns in paths.items()
+        if service not in removed
     ]
+    step = f"put {', '.join(removed)} back into the stack file, and run" if removed else "run"
     rules = ",".join(sorted({loss.finding.rule for loss in found}))
     lines.append(f"To delete it once, add -e {VARIABLE}={rules}")
     for stack in dict.fromkeys(stack for stack, _service in paths if stack):
         services = [service for owner, service in paths if owner == stack]
         command = keep_command(stack, services[0] if len(services) == 1 else "")
-        lines.append(f"No task was replaced. To keep the data, run: {command}")
+        lines.append(f"No task was replaced. To keep the data, {step}: {command}")
     return lines

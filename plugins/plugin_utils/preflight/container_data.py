@@ -82,7 +82,8 @@ class ContainerData:
             if replaced_tasks.by_release(task.service, task.writes.task, compared, running, nodes):
                 new = services.get(task.service)
                 paths = checks.declared([new.labels, new.labels_inside] if new else [])
-                found.append(task.without(paths).without_copied(copied.get(task.service, ())))
+                left = task.without(paths).without_copied(copied.get(task.service, ()))
+                found.append(replace(left, is_removed=new is None))
         return found
 
     def use_rules(self, stack: str, wishes: Mapping[str, Any]) -> None:

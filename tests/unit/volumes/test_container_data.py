@@ -206,6 +206,15 @@ def test_the_advised_label_covers_a_files_own_folder(run, written, label):
     assert checks.paths_by_service(data.blocking(data.tasks)) == {("shop", "web"): [label]}
 
 
+def test_a_removed_service_must_return_before_its_data_is_kept(run):
+    data = run.data()
+    others = {"services": {"app": {"image": "app"}}}
+    compared = replace(comparison(action="removed", reasons=[]), compose=others)
+    lines = data.protect(data.replaced_by("shop", compared, run))["lines"]
+    assert "put web back into the stack file" in lines[-1]
+    assert DISPOSABLE not in "".join(lines)
+
+
 def test_a_rejection_ends_with_one_command(run):
     data = run.data()
     lines = data.protect(data.tasks)["lines"]
