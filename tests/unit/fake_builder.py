@@ -63,6 +63,7 @@ class Builder:
         self.asked, self.baked, self.sent = [], [], []
         self.image_ids, self.has_metadata = set(), True
         self.pushes, self.push_error = [], ""
+        self.failure_log = "ERROR: failed to solve"
         self.exit_code, self.while_building, self.is_gone = 0, lambda: None, False
 
     def raw(self, _method, path, **_headers):
@@ -95,7 +96,7 @@ class Builder:
         self.baked.append(baked := Baked.read(Path(folder)))
         self.while_building()
         if self.exit_code:
-            return self.exit_code, "ERROR: failed to solve"
+            return self.exit_code, self.failure_log
         metadata = {}
         for name, target in baked.targets.items():
             self.image_ids.add(image := f"sha256:{os.urandom(32).hex()}")

@@ -53,11 +53,18 @@ def read_crash_log(engine: Engine, task: Api | None, most: int = LOG_LINES) -> L
         return Log(note="not asked for")
     if not task:
         return Log(note="no task that failed had a container")
-    log, variables = read_log(engine, task["ID"], most), environment_of(task)
+    log = read_log(engine, task["ID"], most)
+    return Log(masked_lines(log.lines, environment_of(task)), log.note)
+
+
+def masked_lines(
+    lines: Sequence[str], variables: Sequence[str], known: Iterable[str] = ()
+) -> list[str]:
+    """Mask the values of `variables` (`NAME=value`), URLs' passwords and the `known` secrets."""
     values = [variable.partition("=")[2] for variable in variables]
-    secrets = [value for value in values if len(value) >= SHORTEST_ALONE]
-    secrets += URL_PASSWORD.findall("\n".join([*values, *log.lines]))
-    return Log([redacted(masked(line, secrets), variables) for line in log.lines], log.note)
+    secrets = [*known, *(value for value in values if len(value) >= SHORTEST_ALONE)]
+    secrets += URL_PASSWORD.findall("\n".join([*values, *lines]))
+    return [redacted(masked(line, secrets), variables) for line in lines]
 
 
 def masked(line: str, secrets: Iterable[str], truncated: bool = False) -> str:

@@ -20,6 +20,7 @@ from ...module_utils.images.context_copy import Manifest
 from ...module_utils.images.supply_order import Order, Outcome
 from ..output import printing, progress
 from ..release.stack_role import StackAction
+from .build_logs import masked_log
 from .build_sources import Memory, Sources
 
 MODULE = "monsterstack.swarm._images_supply"
@@ -58,6 +59,7 @@ def exchange(
             except OSError as problem:
                 raise SupplyError.of(f"The sources cannot be packed: {problem}.") from problem
             outcome = call(replace(order, transfers=transfers), archive)
+        outcome = replace(outcome, log=masked_log(outcome.log, order))
         for name in outcome.kept:
             memory.write(name, sources.as_kept(name))
         if outcome.builds or outcome.is_load_failed:  # other_builder.py continues

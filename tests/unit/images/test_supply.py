@@ -151,6 +151,20 @@ def test_an_interrupted_or_failed_build_leaves_no_release_tag(project, fault, ba
     assert f"{WEB}:1" not in project.registry
 
 
+def test_a_failed_builds_log_has_no_argument_secret_or_password(project):
+    project.exit_code = 1
+    project.failure_log = (
+        'RUN test -n "made-up-token" && false\nPIN=12 hush-hush\nhttps://ann:pass@git.test step 12'
+    )
+    args = {"NPM_TOKEN": "made-up-token", "PIN": "12"}
+    build = services("web", args=args, secrets=[{"id": "t", "source": "t"}])
+    assert project.deploy(build=build, secrets={"t": "hush-hush\n"})[1:] == [
+        'RUN test -n "********" && false',
+        "PIN=******** ********",
+        "https://ann:********@git.test step 12",
+    ]
+
+
 def test_a_long_build_is_tagged_by_a_further_call(project, monkeypatch):
     monkeypatch.setattr(supply, "CONFIRM_AFTER_SECONDS", 0)
     seen, call = [], project.call

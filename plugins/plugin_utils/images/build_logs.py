@@ -1,0 +1,21 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Mask a build's log like a task's. BuildKit expands the arguments in the titles of its steps."""
+
+from __future__ import annotations
+
+import base64
+
+from ...module_utils.images.supply_order import Order
+from ...module_utils.rollout.task_logs import masked_lines
+
+
+def masked_log(log: str, order: Order) -> str:
+    """Return a builder's log without the order's build arguments, secrets and passwords."""
+    arguments = [plan["args"] for plan in order.plans]
+    arguments += [build["bake"]["target"].get("args", {}) for build in order.builds]
+    variables = [f"{name}={value}" for args in arguments for name, value in args.items()]
+    files = [text for attached in order.attachments.values() for text in attached.files.values()]
+    secrets = [base64.b64decode(text).decode("utf-8", "replace") for text in files]
+    secrets += [login.get("password", "") for login in (*order.logins, order.push_login)]
+    return masked_lines([log], variables, secrets)[0]
