@@ -39,6 +39,9 @@ ROUTES: list[dict[str, Any]] = [
     {**HERE, "path": "/docs/"},
     {**HERE, "path": "/docs/own", "users": [f"ann:{PASSWORD}"]},
     {**HERE, "path": "/panel", "users": [f"ann:{PASSWORD}"], "strip_path": True},
+    {**HERE, "path": "/admin/", "users": [f"ann:{PASSWORD}"]},
+    {**HERE, "path": "/admin/billing", "allow": ["172.16.0.0/12"]},
+    {**HERE, "path": "/local", "allow": ["172.16.0.0/12", "127.0.0.0/8"]},
     {**HERE, "path": "/soon", "answer_within": "1s"},
     {**HERE, "path": "/soon2", "users": [f"ann:{PASSWORD}"]},
     {**HERE, "path": "/staff2", "allow": ["192.0.2.0/24"], "answer_within": "1s"},
@@ -209,6 +212,13 @@ def test_a_path_ends_at_a_segment_and_no_address_loses_its_login(edge: Edge) -> 
     for path in ("/api", "/apiary", "/offer", "/panel/a", "/panel.php"):
         edge.ask(path, Authorization=login)
     assert edge.shop.asked == [f"GET {p}" for p in ("/", "/apiary", "/offer", "/a", "/panel.php")]
+
+
+def test_a_login_on_a_folder_keeps_the_stricter_route_below_it(edge: Edge) -> None:
+    login = f"Basic {base64.b64encode(b'ann:secret').decode()}"
+    assert [edge.ask(path)[0] for path in ("/admin", "/admin/a")] == [401, 401]
+    paths = ("/admin/a", "/admin/billing", "/local")
+    assert [edge.ask(path, Authorization=login)[0] for path in paths] == [200, 403, 200]
 
 
 def test_where_a_route_leads(edge: Edge) -> None:

@@ -18,6 +18,29 @@ WAITS = ("1s", "2s", "5s", "10s")
 # This response header tells stacks/edge/passthrough.go which headers a route removes.
 OMIT = "X-Edge-Omit"
 _RESERVED = ("connection", "content-length", "trailer", "transfer-encoding", OMIT.lower())
+# Docker relays all IPv6 clients from the gateway of docker_gwbridge. That bridge gets the first
+# free subnet of Docker's default pool, so its address differs between nodes.
+_GATEWAYS = [ipaddress.IPv4Network(f"172.{number}.0.1") for number in range(17, 32)]
+
+
+def without_gateways(allow: Iterable[object]) -> list[str]:
+    """Return an allow list whose ranges lack the addresses from which IPv6 clients arrive.
+
+    A single address and 0.0.0.0/0 are kept, because they leave no doubt about the intent.
+    """
+    result: list[str] = []
+    for text in map(str, allow):
+        network = network_of(text)
+        if not isinstance(network, ipaddress.IPv4Network) or network.prefixlen in (0, 32):
+            result.append(text)
+            continue
+        parts = [network]
+        for gateway in _GATEWAYS:
+            if around := next((part for part in parts if gateway.subnet_of(part)), None):
+                parts.remove(around)
+                parts += around.address_exclude(gateway)
+        result += [text] if parts == [network] else map(str, sorted(parts))
+    return result
 
 
 def is_route(text: str) -> bool:

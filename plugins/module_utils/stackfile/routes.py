@@ -41,6 +41,7 @@ from .route_values import (
     is_port,
     is_route,
     typed,
+    without_gateways,
 )
 
 # Version 1.1 had all these names in this file.
@@ -167,8 +168,7 @@ def _route(name: str, route: Mapping[str, Any]) -> dict[str, str]:
     if folder and (matcher := _whole_segments(path, is_guarded, strips)):
         rule += f" && {matcher}"
         # The longer rule must not outrank the routes below this path, which may have a login.
-        if path == folder or not is_guarded:
-            more.setdefault(f"{router}.priority", str(len(prefix.encode())))
+        more.setdefault(f"{router}.priority", str(len(prefix.encode())))
     elif folder:
         rule = prefix
     labels = {
@@ -203,7 +203,7 @@ def _route(name: str, route: Mapping[str, Any]) -> dict[str, str]:
             headers[OMIT] = " ".join(removed)
         add("headers", {f"headers.customresponseheaders.{k}": v for k, v in headers.items()})
     if networks := route.get("allow"):
-        add("allow", {"ipallowlist.sourcerange": ",".join(map(str, networks))})
+        add("allow", {"ipallowlist.sourcerange": ",".join(without_gateways(networks))})
     if users := route.get("users"):
         add(
             "users",
@@ -304,7 +304,7 @@ def closed(
         text = html.escape(message).encode("ascii", "xmlcharrefreplace").decode()
         header = f"traefik.http.middlewares.{name}.headers.customrequestheaders.X-Edge-Message"
         labels[header] = text
-    others = [ipaddress.ip_network(text, strict=False) for text in allow]
+    others = [ipaddress.ip_network(text, strict=False) for text in without_gateways(allow)]
     # Each router ranks just above the route that it closes, and below other stacks' subpaths.
     priorities: dict[str, int] = {}
     for route_labels in routes.values():

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ipaddress import ip_address, ip_network
 from typing import Any
 
 import pytest
@@ -272,6 +273,23 @@ def test_a_path_with_a_trailing_slash_also_matches_without_the_slash() -> None:
     rule = "Host(`shop.example.com`) && (Path(`/admin`) || PathPrefix(`/admin/`))"
     assert labels[f"{ROUTER}.rule"] == rule
     assert labels["traefik.http.middlewares.shop-web-strip.stripprefix.prefixes"] == "/admin"
+
+
+@pytest.mark.parametrize(
+    ("allow", "admitted", "rejected"),
+    [
+        (["10.0.0.0/8", "172.16.0.0/12"], ["10.0.0.1", "172.18.0.2"], ["172.18.0.1", "172.19.0.1"]),
+        (["172.18.0.0/24"], ["172.18.0.0", "172.18.0.255"], ["172.18.0.1", "172.18.1.0"]),
+        (["172.16.0.0/12", "172.18.0.1"], ["172.18.0.1", "172.31.255.255"], ["172.31.0.1"]),
+        (["0.0.0.0/0", "2001:db8::/32"], ["172.18.0.1", "2001:db8::1"], []),
+    ],
+)
+def test_a_range_does_not_admit_the_gateway_of_ipv6_clients(allow, admitted, rejected) -> None:
+    labels = labels_of("shop", [{**WEB, "allow": allow}])["web"]
+    ranges = labels["traefik.http.middlewares.shop-web-allow.ipallowlist.sourcerange"].split(",")
+    for client in (*admitted, *rejected):
+        is_admitted = any(ip_address(client) in ip_network(text) for text in ranges)
+        assert is_admitted == (client in admitted), client
 
 
 def test_stacks_conflict_over_a_traefik_name_unless_a_middleware_is_identical() -> None:
