@@ -87,9 +87,6 @@ class ActionModule(ControllerAction):
             if new
         ]
         printing.say(self._display, lines + plan.lines if plan.linted or not dry else lines)
-        # An existing .gitignore is kept, so it may let the password into the repository.
-        if ".gitignore" in kept:
-            self._warn_unless_ignored(folder / ".gitignore")
         changed = bool(created or plan.replaced or any(added.values()))
         result = {"changed": changed, "created": created, "kept": kept}
         if dry or not plan.linted:
@@ -144,7 +141,9 @@ class ActionModule(ControllerAction):
         else:
             lines = [f"The project {folder} has the stack {stack}.", *NEXT]
             lines += [] if Invocation.current() else [SHORT_FORM]
-            return Plan(project.files(folder, stack, url), lines=lines)
+            # Without a .gitignore, the project gets the example's, which has these lines.
+            ignored = compose_project.IGNORED if (folder / ".gitignore").exists() else ()
+            return Plan(project.files(folder, stack, url), ignored, lines)
         if args["pipeline"] or (folder / "ci/playbook").is_file():
             return compose_project.with_pipeline(plan, folder, stack, url)
         if url:
@@ -156,9 +155,3 @@ class ActionModule(ControllerAction):
             return str(self._display.prompt_until(question).decode(errors="replace"))
         except (AnsiblePromptInterrupt, AnsiblePromptNoninteractive):
             return ""
-
-    def _warn_unless_ignored(self, file: Path) -> None:
-        text = file.read_text("utf-8", "replace") if file.is_file() else ""
-        if missing := [n for n in (project.PASSWORD, "credentials", "backups") if n not in text]:
-            lines = ", ".join(f"/{name}" for name in missing)
-            self._display.warning(f"Add these secrets to {file} before you commit: {lines}")

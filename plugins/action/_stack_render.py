@@ -17,8 +17,10 @@ from ..module_utils.release import jobs, rendering, restarts
 from ..module_utils.stackfile.conversion import TEMPLATE
 from ..module_utils.stackfile.definition import FILE
 from ..plugin_utils.output import printing
+from ..plugin_utils.runtime import ignored_folders
 from ..plugin_utils.runtime.controller_action import ControllerAction
-from ..plugin_utils.stackfile import encrypted_values, plain_stacks
+from ..plugin_utils.scaffold import project
+from ..plugin_utils.stackfile import encrypted_values, env_files, plain_stacks
 
 SPEC: dict[str, Any] = {
     "path": {"type": "str", "required": True},
@@ -57,13 +59,23 @@ class ActionModule(ControllerAction):
                 text = rendering.masked_text(
                     text, decode(Supplied, args["supplied"]), vault, source
                 )
-            path.parent.mkdir(parents=True, exist_ok=True)
+            ignored_folders.ensure_parent(path)
+            if args["show_secrets"]:
+                _keep_from_git(path)
             private_files.write(path, text)
         except OSError as problem:
             return printing.refuse(self, f"render: {path} cannot be written: {problem.strerror}.")
         except ValueError as problem:
             return printing.refuse(self, f"render: {problem}")
         return printing.say(self._display, f"The stack file is in {path}.")
+
+
+def _keep_from_git(path: Path) -> None:
+    """Let git ignore a file. Raises ValueError if git tracks it, and OSError."""
+    if ignored_folders.is_tracked(path):
+        raise ValueError(f"git tracks {path}, which would get secrets. Name a file in artifacts/.")
+    if not env_files.is_kept_from_git(path, Path.cwd()):
+        project.ignore(path.with_name(".gitignore"), [project.pattern_of(path.name)], dry=False)
 
 
 def _offline(args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> str:

@@ -29,6 +29,7 @@ from ..module_utils.model.addresses import HOST_INFO, reached_at
 from ..module_utils.model.check_names import rejections
 from ..plugin_utils.output import printing
 from ..plugin_utils.preflight.context import Context
+from ..plugin_utils.runtime import ignored_folders
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.stackfile.secret_values import htpasswd, secret_names
 
@@ -66,6 +67,8 @@ class ActionModule(ControllerAction):
         if cluster and args["ending"]:
             use = credentials.in_swarm(use, args["stack"], info.get("secrets") or [])
         folder, taken = _folder(args, use, check_mode)
+        if folder.is_dir() and not check_mode:
+            ignored_folders.ensure(folder)
         here = _local_credentials(folder, args)
         wanted = Wanted(
             stack=args["stack"],

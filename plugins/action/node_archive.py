@@ -16,6 +16,7 @@ from ansible.plugins.action import ActionBase
 
 from ..plugin_utils.output import progress
 from ..plugin_utils.output.printing import told
+from ..plugin_utils.runtime import ignored_folders
 
 # The folder on the node for files in transit.
 FOLDER = Path("/var/lib/monsterstack-swarm-archive")
@@ -53,6 +54,7 @@ class ActionModule(ActionBase):
         packed = [*result["volumes"], *([result["swarm"]] if result["swarm"] else [])]
         here = local / host
         try:
+            ignored_folders.ensure(local)
             here.mkdir(parents=True, exist_ok=True, mode=0o700)
             for copy in packed:
                 target, size = here / copy["file"], copy["bytes"] / 2**20

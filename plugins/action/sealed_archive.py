@@ -15,6 +15,7 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.backup.archive import SPEC, ArchiveError, Keys, keep_pair, there, unseal
 from ..module_utils.backup.archive_plan import ALL_STACKS
 from ..plugin_utils.output import printing
+from ..plugin_utils.runtime import ignored_folders
 
 
 class ActionModule(ActionBase):
@@ -83,6 +84,7 @@ class ActionModule(ActionBase):
             "volumes": volumes,
         }
         keys, credentials = Keys(args["keys"]), Path(args["credentials_dir"])
+        ignored_folders.ensure(Path(args["folder"]))
         kept = keep_pair(
             Path(args["folder"], f"{name}-{manifest['at']}.cluster"),
             collected,
@@ -93,6 +95,8 @@ class ActionModule(ActionBase):
             keys,
             args["keep"],
         )
+        if kept.key_made and credentials.is_dir():
+            ignored_folders.ensure(credentials)
         beside = (
             "and the credentials in the file beside it; both open"
             if kept.credentials
@@ -156,6 +160,7 @@ class ActionModule(ActionBase):
             return {"changed": False}
         if local.exists():  # an interrupted run left it
             shutil.rmtree(local)
+        ignored_folders.ensure(local)
         for number, path in enumerate(args["archives"]):
             only = args["members"] and [one.removeprefix(f"{number}/") for one in args["members"]]
             unseal(Path(path), Keys(args["keys"]).open, local / str(number), only)
@@ -170,6 +175,8 @@ class ActionModule(ActionBase):
         path = next((one for one in beside if one.is_file()), beside[0])
         own = [one.name for one in there(folder) if one not in keys.files]
         if path.is_file() and not own:
+            if not self._task.check_mode:
+                ignored_folders.ensure(folder)
             unseal(path, keys.open, None if self._task.check_mode else folder)
             return {"changed": True}
         why = (

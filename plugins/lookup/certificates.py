@@ -96,6 +96,7 @@ from ..module_utils.edge import certificates
 from ..module_utils.edge.certificates import CertificateError, Pair
 from ..module_utils.engine.private_files import private, write
 from ..module_utils.stackfile.route_values import typed
+from ..plugin_utils.runtime import ignored_folders
 
 CA = "edge_ca"
 SERVER = "edge"
@@ -166,7 +167,7 @@ class LookupModule(LookupBase):
         if self._dry:
             yield
             return
-        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        ignored_folders.ensure(folder)
         with open(folder / f".{CA}.lock", "w", encoding="ascii", opener=private) as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             yield

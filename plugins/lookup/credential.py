@@ -67,6 +67,7 @@ from ansible.plugins.loader import lookup_loader
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils.credential.plan import ABSENT, PREVIOUS, file_of
+from ..plugin_utils.runtime import ignored_folders
 
 
 class LookupModule(LookupBase):
@@ -103,6 +104,8 @@ class LookupModule(LookupBase):
         files = self._files(terms, variables)
         if (variables or {}).get("ansible_check_mode"):
             files = [name if os.path.exists(name) else os.devnull for name in files]
+        elif not all(map(os.path.exists, files)):
+            ignored_folders.ensure(Path(self.get_option("folder")))
         password = lookup_loader.get(
             "ansible.builtin.password", loader=self._loader, templar=self._templar
         )

@@ -165,6 +165,7 @@ def edit_values(**params: Any) -> None:
     draft, before = Path(folder, Path(opened.file).name), opened.text.encode()
     is_stored = False
     try:
+        Path(folder, ".gitignore").write_text("*\n", "utf-8")  # $TMPDIR may be in a repository
         draft.touch(0o600)
         draft.write_bytes(before)
         while not is_stored:

@@ -218,7 +218,8 @@ def test_backups_of_a_locked_cluster_are_restored_onto_empty_machines(tmp_path, 
     run = shop.succeed(BACKUP, f"backup_dir={backups}")
     (archive,) = backups.glob("*.cluster")
     note(SUITE, "backup", seconds=run.seconds, mebibytes=round(archive.stat().st_size / 2**20, 1))
-    assert set(backups.iterdir()) == {archive, archive.with_suffix(".credentials")}
+    files = set(backups.iterdir()) - {backups / ".gitignore"}
+    assert files == {archive, archive.with_suffix(".credentials")}
     assert archive.stat().st_mode & 0o777 == 0o600
     kept = credentials()
     password = cluster().secret("password", "shop").name

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.model.findings import Level
+from ..runtime import ignored_folders
 from . import printing
 
 
@@ -53,5 +54,5 @@ def _write(path: Path, stack: str, planned: bool, findings: Sequence[Mapping[str
         },
         "findings": findings,
     }
-    path.parent.mkdir(parents=True, exist_ok=True)
+    ignored_folders.ensure_parent(path)
     path.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")

@@ -8,6 +8,7 @@ import re
 from pathlib import Path
 
 from ...module_utils.release.rendering import HEAD
+from ..runtime import ignored_folders
 
 # How our own output begins, in every version, by the extra variable that names its file.
 OWN_OUTPUT = {
@@ -32,7 +33,7 @@ def is_foreign(variable: str, path: Path) -> bool:
 def write(path: str, text: str) -> str:
     """Write a report, with its folder. Returns why that failed as a sentence, or an empty text."""
     try:
-        Path(path).parent.mkdir(parents=True, exist_ok=True)
+        ignored_folders.ensure_parent(Path(path))
         Path(path).write_text(text, encoding="utf-8")
     except OSError as problem:
         return f"{path} cannot be written: {problem.strerror}. Name another file."

@@ -22,7 +22,7 @@ from ...module_utils.results import junit, notifications
 from ...module_utils.results.run_result import RunResult
 from .. import _compat
 from .._compat import cli_option
-from ..runtime import left_out
+from ..runtime import ignored_folders, left_out
 from . import notifier, printing
 from .interruption import OpenReleases
 
@@ -91,7 +91,7 @@ class CallbackModule(CallbackBase):
             time.time() - self._began, bool(stats.changed), self._failed, self._unreachable
         )
         try:
-            self._file.parent.mkdir(parents=True, exist_ok=True)
+            ignored_folders.ensure_parent(self._file)
             self._file.write_text(json.dumps(document, indent=2) + "\n", encoding="utf-8")
             self._file.with_name("junit.xml").write_text(junit.report(document), encoding="utf-8")
         except OSError as problem:

@@ -35,6 +35,7 @@ from .. import _compat
 from ..backup.setup import FOR_POSTGRES
 from ..databases import postgres
 from ..release import stack_reader
+from ..runtime import ignored_folders
 from ..runtime.tags import selects
 from ..runtime.variables import Variables
 from ..runtime.vocabulary import COLLECTION
@@ -92,6 +93,7 @@ class Protections:
         """Store this run's values. Without the file, a later removal only needs its off value."""
         if self._last and not flag(self._values, "ansible_check_mode"):
             with suppress(OSError):
+                ignored_folders.ensure_parent(self._file)
                 ensure(self._file, json.dumps(self._last, sort_keys=True, default=str))
 
     def save_repository(self, repository: str) -> None:

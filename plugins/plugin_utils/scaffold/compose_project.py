@@ -34,7 +34,8 @@ from ..applications.lint import OVERRIDE
 from ..applications.model import Application
 from ..applications.proxies import proxies_of
 from ..output.subcommands import PROGRAM, Invocation, option_name
-from ..stackfile import plain_stacks
+from ..runtime import ignored_folders
+from ..stackfile import env_files, plain_stacks
 from . import application_servers, project, server_override
 from .application_report import public_ports
 from .application_servers import Server, hosts_text, is_address
@@ -216,6 +217,7 @@ def _around(
     copies = {os.path.relpath(file, folder): text for file, text in planned.items()}
     files |= {name: File(text.encode, 0o600) for name, text in copies.items()}
     ignored = [*IGNORED, *(f"/{name}" for name in copies if not name.startswith("../"))]
+    ignored += _untracked_dotenv(folder, app.dotenv)
     # An edit of a stack's files then causes no build. An existing folder may be the application's,
     # or part of a running image.
     stacks = [] if os.path.lexists(folder / "stacks") else ["/stacks/"]
@@ -248,7 +250,17 @@ def existing(folder: Path, stack: str) -> Plan:
         override = server_override.plan(app, proxies, target, domain[1], folder)
         files[f"stacks/{stack}/{OVERRIDE}"] = File(override.text().encode)
         lines, findings = _changes(stack, override), override.findings
-    return Plan(files, IGNORED, lines, findings, _docker_ignored(folder, paths), stack)
+    ignored = [*IGNORED, *_untracked_dotenv(folder, paths[0].with_name(".env"))]
+    return Plan(files, ignored, lines, findings, _docker_ignored(folder, paths), stack)
+
+
+def _untracked_dotenv(folder: Path, dotenv: Path) -> list[str]:
+    """Return the line for .gitignore if `git add --all` would newly add this file."""
+    if not (dotenv.is_file() and dotenv.is_relative_to(folder)):
+        return []
+    if ignored_folders.is_tracked(dotenv) or env_files.is_kept_from_git(dotenv, folder):
+        return []
+    return [project.pattern_of(dotenv.relative_to(folder).as_posix())]
 
 
 def _changes(stack: str, override: server_override.Override) -> list[str]:

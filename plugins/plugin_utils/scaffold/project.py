@@ -98,6 +98,11 @@ def ignore(file: Path, patterns: Sequence[str], dry: bool) -> list[str]:
     return missing
 
 
+def pattern_of(name: str) -> str:
+    """Return the line of a .gitignore that matches only this relative path."""
+    return "/" + re.sub(r"[][*?\\]", r"\\\g<0>", name)
+
+
 def append(file: Path, patterns: Sequence[str], dry: bool) -> None:
     """Append patterns to an ignore file. Raises OSError and ValueError."""
     text = text_or_empty(file)

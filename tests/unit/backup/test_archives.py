@@ -94,7 +94,7 @@ class Backup:
 
     @property
     def files(self) -> list[str]:
-        return sorted(path.name for path in self.folder.iterdir())
+        return sorted(path.name for path in self.folder.iterdir() if path.name != ".gitignore")
 
     @property
     def order(self) -> list[str]:
