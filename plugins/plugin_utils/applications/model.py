@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import io
 import os
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -278,7 +279,7 @@ class Application:
 
     def line_in(self, file: Path, name: str) -> str:
         """Return FILE:LINE of a variable in an env file, or ""."""
-        text = self.text(file)
+        text = io.StringIO(self.text(file), newline=None).read()
         found = list(re.finditer(rf"(?m)^[ \t]*(?:export +)?{re.escape(name)} *[=:]", text))
         return place_in(file, text, found[-1].start()) if found else ""
 

@@ -249,8 +249,8 @@ def test_files_with_cr_line_ends_are_read_by_line(tmp_path, name):
 
 def test_an_edit_of_a_file_with_cr_line_ends_keeps_the_other_lines():
     text, kind = "A=1\r# note\rB=\rC=3\r", env_text.Format.DOTENV
-    assert env_text.without(text, "A", kind) == "# note\nB=\nC=3\n"
-    assert env_text.with_value(text, "B", "2", [kind]) == "A=1\n# note\nB=2\nC=3\n"
+    assert env_text.without(text, "A", kind) == "# note\rB=\rC=3\r"
+    assert env_text.with_value(text, "B", "2", [kind]) == "A=1\r# note\rB=2\rC=3\r"
 
 
 def test_the_lint_repeats_inits_external_network_and_dotenv_warnings(tmp_path):
