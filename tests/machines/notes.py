@@ -26,6 +26,19 @@ STATIC_ROOT = BASE_DIR / "staticfiles"
 """
 
 
+def start_project(repository, more_settings=""):
+    """Run `django-admin startproject` in a repository that has the application's files."""
+    if not DJANGO.exists():
+        pip = [sys.executable, "-m", "pip", "install", "--quiet", "--target", str(DJANGO)]
+        subprocess.run([*pip, "django==5.2.7"], check=True)
+    command = [sys.executable, "-B", "-m", "django", "startproject", "config", "."]
+    env = {**os.environ, "PYTHONPATH": str(DJANGO)}
+    subprocess.run(command, cwd=repository.folder, env=env, check=True)
+    settings = (repository.folder / SETTINGS).read_text()
+    repository.write(SETTINGS, settings + OWN_SETTINGS + more_settings)
+    repository.commit("Start the project")
+
+
 class Notes(growth.Repository):
     """Each write is a row in SQLite and an uploaded file. `stored` has those that have both."""
 
@@ -42,14 +55,7 @@ class Notes(growth.Repository):
 
     def create(self):
         super().create()
-        if not DJANGO.exists():
-            pip = [sys.executable, "-m", "pip", "install", "--quiet", "--target", str(DJANGO)]
-            subprocess.run([*pip, "django==5.2.7"], check=True)
-        command = [sys.executable, "-B", "-m", "django", "startproject", "config", "."]
-        env = {**os.environ, "PYTHONPATH": str(DJANGO)}
-        subprocess.run(command, cwd=self.folder, env=env, check=True)
-        self.write(SETTINGS, (self.folder / SETTINGS).read_text() + OWN_SETTINGS)
-        self.commit("Start the project")
+        start_project(self)
 
     def init(self):
         return self.run("init", ".", "--host", f"ops@{self.node.address}", "--domain", self.domain)

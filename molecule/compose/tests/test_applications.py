@@ -104,6 +104,17 @@ def test_a_release_of_unchanged_sources_restarts_nothing(projects, name):
 
 
 @each
+def test_three_releases_pass_without_a_warning(projects, name):
+    project = projects[name]
+    for edition in ("edition-3", "edition-4", "edition-1"):
+        project.edit(edition)
+        output = project.run("deploy")
+        assert "warning" not in output.lower(), output
+        project.store()
+    project.assert_intact()
+
+
+@each
 def test_data_survives_a_release_and_its_rollback(projects, name):
     project = projects[name]
     project.edit("edition-2")

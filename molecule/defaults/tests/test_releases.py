@@ -1,6 +1,10 @@
 """An ordinary application passes the safe defaults in silence."""
 
+import uuid
+
 import pytest
+
+from tests.machines import defaults, growth, notes
 
 pytestmark = pytest.mark.machines
 
@@ -15,4 +19,32 @@ def test_an_ordinary_site_is_released_and_rolled_back_without_a_warning(site):
     assert site.change_nothing("deploy").changed == 0
     runs.append(site.succeed("rollback"))
     assert site.page() == "one"
-    assert not [run.output for run in runs if "WARNING" in run.output]
+    assert not [run.output for run in runs if "warning" in run.output.lower()]
+
+
+class Django(defaults.InitSite):
+    """Django with `collectstatic` in its start script, uploads, and SQLite in a volume."""
+
+    sources = notes.Notes.sources
+
+    def new_values(self):
+        return {"PYTHON_IMAGE": defaults.python_image(), "SECRET_KEY": uuid.uuid4().hex}
+
+    def create(self):
+        growth.Repository.create(self)
+        settings = 'import os\nSECRET_KEY = os.environ["SECRET_KEY"]\n'
+        notes.start_project(self, settings + 'DATABASES["default"]["NAME"] = "/data/db.sqlite3"\n')
+        self.add_services(web={"volumes": [".:/app", "data:/data"], "env_file": ".env"})
+
+
+def test_django_with_collectstatic_is_released_three_times_without_a_warning(make_site):
+    site = make_site(Django)
+    site.set_up()
+    for text in ("one", "two", "three"):
+        site.write("page.txt", text)
+        site.commit("Edit the page")
+        run = site.succeed("deploy")
+        assert "warning" not in run.output.lower(), run.output
+        assert site.browser().request("/") == text
+        site.browser().post("/notes/", text=text)
+    assert site.get("/notes/") == {"notes": ["one", "two", "three"]}
