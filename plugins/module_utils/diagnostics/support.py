@@ -143,4 +143,5 @@ def _remedy(product: Product, service: Mapping[str, Any], today: date) -> str:
         first = "Name a maintained version in the inventory or the stack file."
     else:
         first = f"If the inventory or your stack file names the image, set {product.default} there."
-    return f"{first} Back up its data, then run rolling_update.yml -e stack={service['stack']}"
+    command = f"rolling_update.yml -e stack={service['stack']} -e pull=true"
+    return f"{first} Back up its data, then run {command}"
