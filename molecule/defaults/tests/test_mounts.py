@@ -48,7 +48,7 @@ def test_a_first_release_is_rejected_until_the_local_database_is_imported(site):
     run = site.run("deploy", "--yes", "--force")
     assert run.code != 0
     assert not site.tasks()
-    (error,) = (text for text in run.errors if "[data-not-imported]" in text)
+    (error,) = (line for line in run.output.splitlines() if "[data-not-imported]" in line)
     command = error.partition("run: monsterstack ")[2].partition(" [data-not-imported]")[0]
     site.succeed(*shlex.split(command))
     site.succeed("deploy")
