@@ -26,6 +26,7 @@ action_groups:
     - _stack_hold
     - _stack_obstacles
     - _stack_spread
+    - _stack_workers
     - _standby_images
     - _task_cause_info
     - _task_stats_info
@@ -154,6 +155,8 @@ plugin_routing:
     _project_owners:
       action_plugin: monsterstack.swarm._print_failure
     _stack_hold:
+      action_plugin: monsterstack.swarm._print_failure
+    _stack_workers:
       action_plugin: monsterstack.swarm._print_failure
     _stack_obstacles:
       action_plugin: monsterstack.swarm.service_spread

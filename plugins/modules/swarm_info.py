@@ -217,7 +217,7 @@ def read_swarm(
         "node_id": info.get("NodeID") or "",
         "certificate_seconds": ((spec.get("CAConfig") or {}).get("NodeCertExpiry") or 0) // 10**9,
         "nodes": [host.summarise_node(node) for node in nodes],
-        "services": status.summarise_services(services, tasks, live),
+        "services": status.summarise_services(services, tasks, live, configs),
         "tasks": status.summarise_tasks(tasks, names, live),
         "networks": sorted(map(status.summarise_network, networks), key=lambda one: one["name"]),
         "locks": [held.describe(now) for held in locks],

@@ -51,6 +51,8 @@ def check_services(case: Case, explained: Explained) -> list[Finding]:
             ends = _task_ends(case, service["full_name"])
             if faults := [f"{fault}." for _node, end in ends for fault in end.faults]:
                 remedy = " ".join(dict.fromkeys(faults))
+            if service.get("ended"):
+                text, remedy = f"{text}: {status.EXITED}", status.start_advice(service)
             if failed and _is_stuck_pending(failed, case.status.get("nodes") or []):
                 remedy = "More nodes take tasks now, and Swarm no longer tries to schedule it: "
                 remedy += f"docker service update --force {service['full_name']}"

@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ..engine.client import epoch, short_name
+from ..engine.client import short_name
 from ..engine.host import STACK_LABEL
 from ..model.api import Api
 from ..model.modes import RUNS_ONCE
@@ -16,9 +16,8 @@ from ..model.networks import MTU_OPTION
 from ..model.references import parse_reference
 from ..model.stopped import is_stopped
 from ..records import history
-from ..records.stored import RELEASE_LABEL, read_records
-from ..release import deferred, restarts
-from ..rollout.replicas import WORK_SECONDS
+from ..records.stored import RELEASE_LABEL, current_record, read_records
+from ..rollout import exits
 from ..stackfile import route_labels
 
 # The variable in which the playbooks register each manager's swarm_info.
@@ -30,15 +29,22 @@ WANTED = ("running", "ready")
 FAILURES = 20  # the number of recent failed tasks to report
 # The state shown for a task on a down node, which Swarm still calls running (moby#45922).
 LOST = {"state": "lost", "error": "its node is down"}
-SHORT_WORK = 600  # seconds; a task that ran longer before it exited counts as a server
 SCHEDULE = 60 * 10**9  # nanoseconds; a restart delay of at least this counts as a schedule
 NO_MANAGER = "this host is not a manager of a Swarm"
 NO_PLACE = "no node that takes tasks may have it"
+EXITED = "a task has exited with 0, and Swarm does not replace it"
+
+
+def start_advice(service: Mapping[str, Any]) -> str:
+    """Return how to start an ended worker, from an entry of `summarise_services`."""
+    command = f"ansible-playbook playbooks/restart.yml -e stack={service['stack']}"
+    return f"Give it restart: always. To start it now, run: {command} -e service={service['name']}"
 
 
 def has_no_place(service: Mapping[str, Any]) -> bool:
     """Whether an entry of `summarise_service` is a global service that fits no node."""
-    return bool(service["mode"] == "global" and not (service["desired"] or service["stopped"]))
+    is_idle = service["stopped"] or service.get("completed")
+    return bool(service["mode"] == "global" and not (service["desired"] or is_idle))
 
 
 def live_nodes(nodes: Iterable[Api]) -> set[str]:
@@ -54,10 +60,14 @@ def _says_running(task: Api) -> bool:
 
 
 def summarise_services(
-    services: Iterable[Api], tasks: Iterable[Api], live: Collection[str]
+    services: Iterable[Api],
+    tasks: Iterable[Api],
+    live: Collection[str],
+    configs: Iterable[Api] = (),
 ) -> list[dict[str, Any]]:
     """Summarise `/services?status=true`, sorted by stack and name. Tasks count as running only if
-    they are on `live` nodes or have finished their work."""
+    they are on `live` nodes. `configs` have the records of the releases."""
+    records = read_records(configs)
     tasks = sorted(tasks, key=lambda task: str(task.get("CreatedAt")))
     last: dict[str, dict[Any, Api]] = {}
     for task in tasks:
@@ -75,45 +85,37 @@ def summarise_services(
         running = min(status.get("RunningTasks", 0), alive[service["ID"]])
         counted = {**service, "ServiceStatus": {**status, "RunningTasks": running}}
         summary = summarise_service(counted)
-        done = [
-            task
-            for task in last.get(service["ID"], {}).values()
-            if _has_finished(task, service["Spec"], bool(summary["ports"] or summary["hosts"]))
-        ]
-        found.append(_with_finished(summary, len(done)))
+        own = [task for task in tasks if task.get("ServiceID") == service["ID"]]
+        good = current_record([record for record in records if record["stack"] == summary["stack"]])
+        ended = exits.ended_workers(service, own, exits.recorded_at(good))
+        newest = last.get(service["ID"], {}).values()
+        done = [task for task in newest if _has_finished(task, service) and task not in ended]
+        found.append(_with_exits(summary, len(done), len(ended)))
     return sorted(found, key=lambda service: (service["stack"], service["name"]))
 
 
-def _has_finished(task: Api, spec: Api, serves: bool) -> bool:
-    """Return whether the last task of a slot exited as its service intends.
-
-    With `on-failure` a server is not restarted either, after a reboot has made it exit with 0.
-    """
-    status = task.get("Status") or {}
-    if status.get("State") != "complete":
+def _has_finished(task: Api, service: Api) -> bool:
+    """Return whether a task has exited with 0, and Swarm does not replace it at once."""
+    if (task.get("Status") or {}).get("State") != "complete":
         return False
-    if RUNS_ONCE in (spec.get("Labels") or {}):
+    if RUNS_ONCE in (service["Spec"].get("Labels") or {}):
         return True
-    policy = (spec.get("TaskTemplate") or {}).get("RestartPolicy") or {}
-    if policy.get("Condition") == "on-failure":
-        # A release records in this label that the stack file says `restart: "no"`.
-        is_work = restarts.PATH in (spec.get("Labels") or {}).get(deferred.LABEL, "").split()
-        seconds = epoch(status["Timestamp"]) - epoch(task["CreatedAt"])
-        return not serves and seconds < (WORK_SECONDS if is_work else SHORT_WORK)
-    return bool(policy.get("Condition") == "none" or policy.get("Delay", 0) >= SCHEDULE)
+    policy = service["Spec"]["TaskTemplate"].get("RestartPolicy") or {}
+    return exits.restart_condition(service) != "any" or policy.get("Delay", 0) >= SCHEDULE
 
 
-def _with_finished(service: dict[str, Any], done: int) -> dict[str, Any]:
-    """Return a service's summary in which finished tasks count, as those of a job do."""
-    if not done or service["stopped"] or service["mode"] not in ("replicated", "global"):
+def _with_exits(service: dict[str, Any], done: int, ended: int) -> dict[str, Any]:
+    """Return a service's summary in which `done` tasks are not desired, and `ended` ones are."""
+    if not (done or ended) or service["stopped"] or service["mode"] not in ("replicated", "global"):
         return service
-    desired = service["desired"] + (done if service["mode"] == "global" else 0)
-    running = max(service["running"], min(service["running"] + done, desired))
+    running, desired = service["running"], service["desired"]
+    # For a global service, Swarm counts only the tasks that it wants to run.
+    desired = desired + ended if service["mode"] == "global" else max(running, desired - done)
     update = service["update"]
     # Swarm takes a task that finishes during an update for a failure.
     if update["state"] == "paused" and running >= desired:
         update = {**update, "state": "completed", "message": ""}
-    return {**service, "running": running, "desired": desired, "update": update}
+    return {**service, "desired": desired, "update": update, "completed": done, "ended": ended}
 
 
 def _tasks(mode: Api, status: Api) -> tuple[int, int]:

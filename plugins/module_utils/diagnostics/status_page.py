@@ -22,7 +22,7 @@ from ..model.references import parse_reference
 from ..model.text import table_lines
 from ..postgres import report as postgres
 from . import missing_stacks
-from .status import NO_PLACE, has_no_place, nodes_by_zone
+from .status import EXITED, NO_PLACE, has_no_place, nodes_by_zone
 
 Data = dict[str, Any]
 
@@ -210,6 +210,8 @@ def _service(
         "stopped": service["stopped"],
         "running": service["running"],
         "desired": service["desired"],
+        "completed": service.get("completed", 0),
+        "ended": service.get("ended", 0),
         "level": _worst((level, UPDATE_LEVELS.get(update["state"], "good"))),
         "ports": [f"{port['published']}/{port['protocol']}" for port in service["ports"]],
         "updating": "" if update["state"] in QUIET_UPDATES else update["state"].replace("_", " "),
@@ -229,6 +231,12 @@ def _service(
             for task in mine
         ],
     }
+
+
+def _replicas(service: Mapping[str, Any]) -> str:
+    if service["completed"] and not service["desired"]:
+        return "completed"
+    return "stopped" if service["stopped"] else f"{service['running']}/{service['desired']}"
 
 
 def _newer(service: Mapping[str, Any], answers: Mapping[tuple[str, str], str | None]) -> str:
@@ -276,6 +284,7 @@ def _problems(
     for service in services:
         if service["running"] < service["desired"]:
             text = f"{service['full_name']}: {service['running']} of {service['desired']} tasks run"
+            text += f": {EXITED}" if service["ended"] else ""
             found.append({"level": service["level"], "text": text})
         if has_no_place(service):
             found.append({"level": "bad", "text": f"{service['full_name']}: {NO_PLACE}"})
@@ -398,7 +407,7 @@ def table(view: Data) -> str:
     services = [
         [
             service["full_name"],
-            "stopped" if service["stopped"] else f"{service['running']}/{service['desired']}",
+            _replicas(service),
             service["release"] or "-",
             f"{service['image']}@{service['short_digest']}"
             if service["digest"]

@@ -7,10 +7,11 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
+from ..model import workers
 from ..model.references import image_name
 from ..stackfile import compose, compose_values, pauses
 from ..stackfile.compose import Service
-from ..stackfile.schema import as_mapping
+from ..stackfile.schema import as_mapping, pairs
 from .service import Draft, is_on, section
 
 # Compose never stops an unhealthy container. Swarm does, so a slow first start gets this long.
@@ -43,17 +44,23 @@ def allow_slow_start(draft: Draft) -> None:
 
 
 def translate_restart(draft: Draft, is_server: bool) -> None:
-    """Let Swarm always replace a server's task, and let other services end as under Compose."""
+    """Let Swarm always replace a server's or worker's task, and let other services end."""
     body, service = draft.body, draft.parsed()
+    is_declared = body.get("restart") is not None
     restart = str(body.pop("restart", None) or "no")
     policy = as_mapping(as_mapping(body.get("deploy")).get("restart_policy"))
     if policy or restart in ("always", "unless-stopped"):
         return
     if is_server or body.get("expose") or _serves(service):
         draft.changed("is a server, and is always restarted")
+    elif not is_declared and workers.looks_like_worker(draft.name, service.command):
+        draft.changed("is a worker, and is always restarted")
     else:
         body["restart"] = restart
         draft.changed("may end with exit code 0")
+        if not is_declared:
+            deploy = section(body, "deploy")
+            deploy["labels"] = {**dict(pairs(deploy.get("labels"))), workers.UNDECLARED: "true"}
 
 
 def _serves(service: Service) -> bool:

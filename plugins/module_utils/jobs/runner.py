@@ -2,6 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The program that a timer starts on every manager once a minute: it ends and starts runs.
 
+It starts ended workers again.
 With swarm_repair_endpoints it also starts the check for lost endpoints, and runs on workers too.
 The role scheduled_jobs installs this file with those that it imports.
 """
@@ -18,7 +19,7 @@ from ..engine.next_run import next_run
 from ..model.api import Api
 from ..model.run_labels import RUN_NUMBER, labels_of
 from ..stackfile.schedule import ScheduleError
-from . import endpoint_calls, endpoint_repair, runs
+from . import endpoint_calls, endpoint_repair, runs, worker_restart
 from .endpoint_state import SWITCH
 from .state import ConflictError, Job, Result, read_jobs, save
 
@@ -116,6 +117,13 @@ def prepare_repairs(engine: Engine) -> bool:
     return bool(swarm["ControlAvailable"])
 
 
+def restart_workers(engine: Engine) -> None:
+    try:
+        worker_restart.tick(engine, time.time())
+    except EngineError as error:
+        LOG.error("The workers cannot be checked: %s", error)
+
+
 def main() -> None:
     logging.basicConfig(level=logging.INFO, format="%(message)s")
     engine = Engine()
@@ -125,6 +133,7 @@ def main() -> None:
             return
         if jobs := for_each_job(engine, settle, time.time()):
             jobs = for_each_job(engine, start_if_due, time.time())
+        restart_workers(engine)
     except EngineError as error:
         raise SystemExit(f"The jobs cannot be read: {error}") from None
     partial = METRICS.with_suffix(".partial")

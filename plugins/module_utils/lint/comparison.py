@@ -47,6 +47,7 @@ from ..release import (
     volumes,
 )
 from ..release.comparison import Comparison
+from ..release.services import with_ended_workers
 from ..rollout import spread, timing, verdict
 from ..stackfile import compose, dialect, mounts, private_ports, relay, start_order
 from ..stackfile.schedule import is_cronjob
@@ -412,7 +413,12 @@ def _steps(
 
 
 def _changes(view: _StackView, document: Api) -> tuple[Changes, obstacles.Obstacles]:
-    entries = changes.entries_of(document, view.running, current_record(view.records))
+    good = current_record(view.records)
+    entries = changes.entries_of(document, view.running, good)
+    for name in with_ended_workers(view.stack, good, view.snapshot):
+        if entries[name]["action"] != "removed":
+            entries[name]["action"] = "changed"
+            entries[name]["reasons"].append(changes.ENDED)
     return entries, _obstacles(view, document, entries)
 
 

@@ -27,6 +27,8 @@ NAMED = ("environment", "labels", "deploy.labels", "networks", "sysctls", "ulimi
 LISTED = {"configs": "source", "secrets": "source", "volumes": "target"}
 # Changes that one line names.
 MOST_NAMED = 12
+# The reason of a service whose task should run, and has exited with 0.
+ENDED = "ended"
 
 
 Action = Literal["new", "changed", "unchanged", "removed"]
@@ -36,7 +38,7 @@ class ServiceChange(TypedDict, total=False):
     """What a deployment does to one service. Hooks read these keys as `hook.plan`."""
 
     action: Action
-    reasons: list[str]  # of image, replicas, config and drift
+    reasons: list[str]  # of image, replicas, config, drift and ended
     changes: list[str]  # the result of changed_settings
     image_from: str | None
     image_to: str | None
@@ -155,6 +157,8 @@ def lines(entries: Mapping[str, ServiceChange]) -> list[str]:
             parts.append(f"replicas {entry['replicas_from']} -> {entry['replicas_to']}")
         if "config" in entry["reasons"]:
             parts += _abbreviated(entry["changes"]) or ["configuration"]
+        if ENDED in entry["reasons"]:
+            parts.append("a task has exited with 0, and is started again")
         if entry["unjudged"]:
             update = f"the update to {image_from}"
             parts.append(f"{update} was interrupted, or made by hand")

@@ -176,7 +176,8 @@ def work_of(
     # Running does not count as released: a first attempt may have left a database that fails.
     kept = {name: one for name, one in entries.items() if one["action"] != "removed"}
     new = frozenset(n for n, one in kept.items() if n not in released or one["action"] == "new")
-    changed = frozenset(n for n, one in kept.items() if set(one["reasons"]) - {"replicas"}) - new
+    outside_spec = {"replicas", "ended"}
+    changed = frozenset(n for n, one in kept.items() if set(one["reasons"]) - outside_spec) - new
     return sequence.Work(new, changed, frozenset(ill) - new - changed, frozenset(held), blocked)
 
 

@@ -12,7 +12,7 @@ from ansible.module_utils.common.dict_transformations import dict_merge
 from ..model import passwords
 from ..model.held import Hold
 from ..stackfile import compose, relay, route_labels, routes
-from . import database_move, halt
+from . import database_move, halt, replaced_tasks
 from .comparison import Comparison
 from .config import Purpose, RecordId, ReleaseRequest
 from .database_move import Move
@@ -86,6 +86,7 @@ class Prepare:
     holds: dict[str, Any]  # each service's Hold while a node is down
     move: Move | None = None
     keeps_before: int = 0  # see halt.due_before
+    workers: list[str] = field(default_factory=list)  # they have ended, and are started again
 
 
 @dataclass(frozen=True)
@@ -220,9 +221,11 @@ class _Phases:
             staged = []
         else:
             staged = parts[:1] if steps or data or leftovers or logs_in or databases else parts
+        workers = replaced_tasks.restarted(self.comparison) if self.deploys else []
         return Prepare(
+            workers=workers,
             prepares=inspect.inspects
-            or bool(self.hooks or self.holds or config.kept)
+            or bool(self.hooks or self.holds or config.kept or workers)
             or staged != parts
             or databases,
             staged=staged,

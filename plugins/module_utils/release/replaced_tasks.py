@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from ..model.api import Api
 from ..model.placement import Node, node_from_api, read_constraints, satisfies
 from ..stackfile import compose
-from .changes import ServiceChange
+from .changes import ENDED, ServiceChange
 from .comparison import Comparison
 
 # Swarm changes these settings without new tasks (swarmkit, IsTaskDirty).
@@ -43,7 +43,20 @@ def by_release(
     return change["replicas_to"] is not None and task in surplus(siblings, change["replicas_to"])
 
 
+def restarted(compared: Comparison) -> list[str]:
+    """Return the services with an ended task that the deployment itself would not replace."""
+    return [
+        name
+        for name, change in compared.plan.items()
+        if ENDED in change.get("reasons", ()) and not _changes_tasks(change)
+    ]
+
+
 def _replaces_all(change: ServiceChange) -> bool:
+    return ENDED in change["reasons"] or _changes_tasks(change)
+
+
+def _changes_tasks(change: ServiceChange) -> bool:
     reasons = change["reasons"]
     # A removed or recreated service has no reasons.
     if not reasons or "image" in reasons or change["unjudged"]:

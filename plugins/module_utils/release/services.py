@@ -13,7 +13,7 @@ from ..engine.client import Engine, EngineError, short_name, stack_filter
 from ..engine.specs import update
 from ..engine.waiting import attempts
 from ..records.stored import Record, current_record
-from ..rollout import events, time_limits, timing, verdict
+from ..rollout import events, exits, time_limits, timing, verdict
 from ..rollout.snapshot import Snapshot
 from ..rollout.task_logs import read_crash_log
 from ..stackfile import objects, relay
@@ -55,6 +55,8 @@ def standing(
         snapshot = Snapshot.read(engine, stack_filter(stack))
     except EngineError:
         return None  # for example during a leader change
+    if with_ended_workers(stack, good, snapshot):
+        return None
     cluster = volumes.cluster_of(stack, snapshot.nodes, snapshot.services, snapshot.tasks)
     with_pins = volumes.pinned(stack, good["compose"], cluster)
     if with_pins != good["compose"] or volumes.unplaced(with_pins, cluster):
@@ -74,15 +76,18 @@ def standing(
     }
 
 
+def with_ended_workers(stack: str, good: Record | None, snapshot: Snapshot) -> list[str]:
+    """Return the short names of the services with a task that has exited with 0, but should run."""
+    return [
+        name
+        for name, service in snapshot.by_short_name(stack).items()
+        if exits.ended_workers(service, snapshot.tasks_of(service), exits.recorded_at(good))
+    ]
+
+
 def roll(engine: Engine, service_id: str) -> None:
     """Make Swarm replace all tasks of a service, following its update settings."""
-
-    def forced(spec: dict[str, Any]) -> dict[str, Any]:
-        template = spec["TaskTemplate"]
-        count = int(template.get("ForceUpdate") or 0) + 1
-        return {**spec, "TaskTemplate": {**template, "ForceUpdate": count}}
-
-    update(engine, f"/services/{service_id}", forced)
+    update(engine, f"/services/{service_id}", exits.forced)
 
 
 def choose(stack: str, wanted: Sequence[str] | None, snapshot: Snapshot) -> dict[str, Any]:

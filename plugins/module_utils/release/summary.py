@@ -11,6 +11,7 @@ from typing import Any
 from ..model.addresses import HOST_INFO, reached_at, with_port
 from ..model.codec import decode
 from ..model.hosts import inventory_labels
+from ..rollout.convergence import WORK_ENDED
 from ..rollout.route_result import RouteResult
 from ..rollout.route_verdict import response_line
 
@@ -137,6 +138,8 @@ def release_summary(
         replicas = f"{service['running']}/{service['desired']}"
         if name in scheduled and not service["desired"]:
             replicas = "(scheduled job)"
+        elif service.get("message") == WORK_ENDED:
+            replicas = "(completed)"
         places = [names.get(node, node) for node in service["nodes"]]
         lines.append(f"  {name} {replicas}  {digest}  {_places(places, zones)}")
         if service["verdict"] != "converged":

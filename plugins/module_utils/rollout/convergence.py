@@ -34,6 +34,7 @@ CLOCK_SKEW = 5.0
 # After a task has stopped, a release waits this many seconds for Swarm to schedule a pending one.
 SCHEDULER_DELAY = 2.0
 ALL_RUN = "all tasks run"
+WORK_ENDED = "its work has ended"
 
 
 class Verdict(str, Enum):
@@ -147,7 +148,8 @@ class _Evaluation:
             )
         # Swarm takes the end of one-off work for a failure, and pauses the update.
         if self.one_off and self.replicas.as_desired:
-            return self._plain(Verdict.CONVERGED, "its work has ended", final=True)
+            ended = self._plain(Verdict.CONVERGED, WORK_ENDED, final=True)
+            return replace(ended, desired=0, running=0, nodes=())
         if self.state == "paused":
             return self._explained(Verdict.PAUSED, message or "the update is paused", final=True)
         if self.replicas.as_desired and not self.to_replace and self.state != "updating":
@@ -251,7 +253,7 @@ class _Evaluation:
             verdict=verdict,
             final=final,
             desired=self.replicas.desired,
-            running=self.replicas.running,
+            running=0 if self.good is self.one_off else self.replicas.running,
             message=message,
             nodes=tuple(self._host_names(self.good)),
             image=self.service["Spec"]["TaskTemplate"].get("ContainerSpec", {}).get("Image", ""),

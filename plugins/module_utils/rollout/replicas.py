@@ -18,22 +18,16 @@ from ..model.placement import (
     parse_constraint,
     read_constraints,
 )
+from .exits import is_finished_work, restart_condition
 from .snapshot import (
     FAILED,
     Snapshot,
-    changed_at,
-    created_at,
     is_job,
     mode_of,
     newest_by_slot,
     slot_of,
     state_of,
 )
-
-# A task that exits after more seconds than this was a server, not one-off work.
-WORK_SECONDS = 86400.0
-# The limit under `on-failure`. Servers use that condition too, and exit with 0 when they stop.
-SHORT_WORK_SECONDS = 600.0
 
 
 @dataclass(frozen=True)
@@ -138,41 +132,19 @@ def completed_one_off_tasks(service: Api, tasks: Sequence[Api]) -> list[Api]:
     One-off work is a script, such as one that creates buckets, deployed as an ordinary service.
     """
     newest = list(newest_by_slot(tasks).values())
-    return newest if all(_is_completed_one_off(task, service) for task in newest) else []
-
-
-def _is_completed_one_off(task: Api, service: Api) -> bool:
-    if state_of(task) != "complete" or _is_server(service):
-        return False
-    limit = WORK_SECONDS if _restart_condition(service) == "none" else SHORT_WORK_SECONDS
-    return changed_at(task) - created_at(task) < limit
-
-
-def _is_server(service: Api) -> bool:
-    spec = service["Spec"]
-    check = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("Healthcheck") or {}
-    return bool(
-        _restart_condition(service) == "any"
-        or check.get("Test", ["NONE"])[:1] != ["NONE"]
-        or (spec.get("EndpointSpec") or {}).get("Ports")
-        or any(name.startswith("traefik.http.") for name in spec.get("Labels") or {})
-    )
-
-
-def _restart_condition(service: Api) -> str:
-    policy = service["Spec"]["TaskTemplate"].get("RestartPolicy") or {}
-    return str(policy.get("Condition") or "any")
+    return newest if all(is_finished_work(task, service, tasks) for task in newest) else []
 
 
 def no_restart_reason(service: Api, current: Sequence[Api]) -> str | None:
     """Return why Swarm will not replace one of the `current` tasks, or None if it will."""
-    condition = _restart_condition(service)
+    condition = restart_condition(service)
     if condition == "any":
         return None
     max_attempts = service["Spec"]["TaskTemplate"]["RestartPolicy"].get("MaxAttempts")
     for slot, task in newest_by_slot(current).items():
         state = state_of(task)
-        if state == "complete" and not is_job(service) and not _is_completed_one_off(task, service):
+        is_down = state == "complete" and not is_finished_work(task, service, current)
+        if is_down and not is_job(service):
             return (
                 f"a task exited with 0, and the restart condition {condition!r} never starts it "
                 "again; a server needs 'any', and a one-off job belongs under "

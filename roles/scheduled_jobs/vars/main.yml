@@ -8,6 +8,7 @@ __scheduled_jobs_sources:
   - engine/frames.py
   - engine/lock.py
   - engine/next_run.py
+  - engine/progress.py
   - engine/specs.py
   - jobs/endpoint_calls.py
   - jobs/endpoint_node.py
@@ -17,6 +18,7 @@ __scheduled_jobs_sources:
   - jobs/runner.py
   - jobs/runs.py
   - jobs/state.py
+  - jobs/worker_restart.py
   - model/addresses.py
   - model/api.py
   - model/bundled.py
@@ -27,15 +29,19 @@ __scheduled_jobs_sources:
   - model/ignored.py
   - model/modes.py
   - model/networks.py
+  - model/node_names.py
   - model/placement.py
   - model/references.py
   - model/replaced.py
   - model/run_labels.py
   - model/stopped.py
   - model/text.py
+  - model/workers.py
   - postgres/quorum.py
   - records/history.py
   - records/stored.py
+  - rollout/exits.py
+  - rollout/snapshot.py
   - stackfile/compose.py
   - stackfile/compose_values.py
   - stackfile/dialect.py

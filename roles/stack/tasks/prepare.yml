@@ -61,6 +61,13 @@
     obstacles: "{{ stack_plan.work.prepare.leftovers }}"
   when: stack_plan.work.prepare.leftovers | length > 0
 
+# Before the jobs, which may need them.
+- name: Prepare | Start the workers that have ended
+  monsterstack.swarm._stack_workers:
+    stack: "{{ stack_plan.work.stack }}"
+    services: "{{ stack_plan.work.prepare.workers }}"
+  when: stack_plan.work.prepare.workers | length > 0
+
 - name: Prepare | Provide the databases
   ansible.builtin.include_tasks: databases.yml
   when: stack_plan.work.prepare.databases

@@ -21,7 +21,7 @@ from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_doctor i
 RECORDED = json.loads((Path(__file__).parents[1] / "recorded/service_forms.json").read_text())
 HEALTHY = [
     *("dnsrr", "hostport", "host", "udp", "zero", "job", "global-job"),
-    *("once", "retried", "everywhere", "hourly", "hourly-global", "updated"),
+    *("retried", "everywhere", "hourly", "hourly-global", "updated"),
 ]
 
 
@@ -100,6 +100,23 @@ def test_a_long_job_that_completed_has_no_finding(labels):
     assert (findings(cluster), problems(cluster)) == ([], [])
 
 
+@pytest.mark.parametrize("form", ["retried", "everywhere"])
+def test_a_task_that_has_done_its_work_is_no_replica(form):
+    (service,) = cluster_with(form).status["services"]
+    assert (service["running"], service["desired"], bool(service["completed"])) == (0, 0, True)
+
+
+@pytest.mark.parametrize("form", ["retried", "everywhere"])
+def test_an_ended_worker_is_a_problem_in_status_and_the_doctor(form):
+    cluster = cluster_with(form, ran_for_days)
+    (finding,) = diagnosed(cluster)
+    assert finding.level == "error"
+    assert "tasks run: a task has exited with 0" in finding.problem
+    assert [problem["text"] for problem in problems(cluster)] == [
+        f"forms_{form}: {finding.problem}"
+    ]
+
+
 def publishes(service, _tasks):
     service["Endpoint"] = {"Ports": [{"PublishedPort": 80, "TargetPort": 80}]}
 
@@ -119,6 +136,7 @@ UNHEALTHY = {
     "a server that a reboot stopped": ["retried", ran_for_days],
     "a server that a reboot stopped on its first day": ["retried", ran_for_hours],
     "a server that exits with 0": ["retried", publishes],
+    "a port without a task": ["once"],
     "a restart loop": ["hourly", restarts_at_once],
 }
 

@@ -27,6 +27,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.changes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import time_limits, timing
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
 
+WHEN = "2026-01-01T00:00:00Z"
 A, B = "sha256:" + "a" * 64, "sha256:" + "b" * 64
 
 COMPOSE: dict[str, Any] = {
@@ -71,7 +72,7 @@ def changed(*path: str, value: Any) -> dict[str, Any]:
 
 def record(**more: Any) -> Record:
     running = release.running_state([service()], "shop")
-    given: dict[str, Any] = {"tag": "1", "verdict": "converged", "who": "ann", "when": "now"}
+    given: dict[str, Any] = {"tag": "1", "verdict": "converged", "who": "ann", "when": WHEN}
     made = release.make_record(1, "shop", running, COMPOSE, None, secrets=["shop_db_1"], **given)
     return {**made, **more}
 
@@ -441,7 +442,7 @@ def test_pruning_after_repeated_scaling_keeps_the_rollback_target() -> None:
 
 def test_the_history_lists_the_newest_first_and_marks_the_current_release() -> None:
     newest, current, _oldest = release.history_lines(history(("1", GOOD), ("2", GOOD), ("3", BAD)))
-    assert newest.startswith("  3: 3, rolled_back, now by ann: web 3@sha256:")
+    assert newest.startswith(f"  3: 3, rolled_back, {WHEN} by ann: web 3@sha256:")
     assert current.startswith("* 2: 2, converged")
 
 

@@ -61,7 +61,7 @@ KILOBYTES = {
     # This and the next request the routes, which only a manager reaches. This one scans again too.
     "_release_plan": 190,
     "stack_verdict": 250,
-    "_release_finish": 183,
+    "_release_finish": 185,
     "_registry_expire": 65,
     "stack_absent": 103,
 }

@@ -349,7 +349,7 @@ RULES: dict[str, tuple[dict[str, Any], str, bool, int, str]] = {
         },
         "converged",
         True,
-        2,
+        0,
         "its work has ended",
     ),
     "work that has ended, for which Swarm paused its update": (
@@ -360,7 +360,7 @@ RULES: dict[str, tuple[dict[str, Any], str, bool, int, str]] = {
         },
         "converged",
         True,
-        2,
+        0,
         "its work has ended",
     ),
     "work that has ended, for which Swarm takes its update back": (
@@ -371,7 +371,7 @@ RULES: dict[str, tuple[dict[str, Any], str, bool, int, str]] = {
         },
         "rolled_back",
         False,
-        2,
+        0,
         "is being rolled back",
     ),
     "work that has ended in part": (
@@ -396,7 +396,7 @@ RULES: dict[str, tuple[dict[str, Any], str, bool, int, str]] = {
     ),
     "work that has ended under on-failure": (
         {"tasks": [task("a", "complete")], "replicas": 1, "restart": "on-failure"},
-        *("converged", True, 1, "its work has ended"),
+        *("converged", True, 0, "its work has ended"),
     ),
     "a server with a health check that ended under on-failure": (
         {"tasks": [task("a", "complete")], "replicas": 1, "restart": "on-failure", "health": True},

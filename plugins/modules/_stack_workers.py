@@ -1,0 +1,58 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _stack_workers
+short_description: "[PRIVATE] Start services again whose tasks have exited with 0"
+description:
+  - Runs on a manager, and does not wait. The release's verdict covers the new tasks.
+extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.engine
+options:
+  stack:
+    description: Name of the stack.
+    type: str
+    required: true
+  services:
+    description: Short names of the services.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
+
+from functools import partial
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.specs import update
+from ..module_utils.engine.transient import retried
+from ..module_utils.rollout.exits import forced
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "stack": {"type": "str", "required": True},
+            "services": {"type": "list", "elements": "str", "required": True},
+            **ENGINE_OPTIONS,
+        }
+    )
+    stack = module.params["stack"]
+    try:
+        engine = Engine(module.params["docker_host"])
+        for name in module.params["services"]:
+            retried(partial(update, engine, f"/services/{stack}_{name}", forced))
+    except EngineError as error:
+        module.fail_json(msg=f"the workers of the stack {stack}: {error}. Repeat the run.")
+    module.exit_json(changed=True)
+
+
+if __name__ == "__main__":
+    main()
