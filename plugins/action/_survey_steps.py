@@ -108,8 +108,8 @@ class ActionModule(ActionBase):
         stack_inputs.announce(self._display, stacks)
         self._register(survey_inputs={"stacks": stacks})
         # The lock has just read the running release, and nothing is built yet.
-        if rejected := stale_clone.check(self._display, self._context):
-            raise RejectedError(printing.refuse(self, rejected))
+        if stale := stale_clone.check(self._display, self._context):
+            raise RejectedError(printing.refuse(self, rejections(stale_clone.CHECK, stale)))
 
     def _inventory(self) -> None:
         context = self._context

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from ansible.utils.display import Display
 
-from ...module_utils.model.check_names import rejections, skipped
-from ...module_utils.model.findings import Level, error
+from ...module_utils.model.check_names import skipped
+from ...module_utils.model.findings import Finding, Level, error
 from ..output import printing
 from ..output.advice import as_typed
 from ..output.questions import is_confirmed
@@ -20,8 +20,8 @@ CHECK = "stale-clone"  # listed in model/check_names.py
 REMEDY = f"Run git pull. To replace that work on purpose, add -e skip_checks={CHECK}."
 
 
-def check(display: Display, context: Context) -> list[str]:
-    """Ask or warn, and return the lines of a rejection. The stack's lock has read the record."""
+def check(display: Display, context: Context) -> list[Finding]:
+    """Ask or warn, and return the error that is left. The stack's lock has read the record."""
     values, stack = context.values, context.run.stack
     commit = (values.get("guard_running", {}).get("current") or {}).get("commit")
     if not commit or context.from_record or is_return(values) or _is_preview(context):
@@ -44,7 +44,7 @@ def check(display: Display, context: Context) -> list[str]:
         return []
     if is_confirmed(display, f"stack {stack}: {problem}. Release it anyway?"):
         return []
-    return rejections(CHECK, [finding])
+    return [finding]
 
 
 def _is_preview(context: Context) -> bool:

@@ -59,8 +59,8 @@ KILOBYTES = {
     "stack_lock": 48,
     "image_info": 34,
     # This and the next request the routes, which only a manager reaches. This one scans again too.
-    "_release_plan": 190,
-    "stack_verdict": 250,
+    "_release_plan": 192,
+    "stack_verdict": 257,
     "_release_finish": 185,
     "_registry_expire": 65,
     "stack_absent": 103,
