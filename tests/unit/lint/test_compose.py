@@ -204,7 +204,7 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
     "a volume that stays behind": (
         volume(),
         SWARM,
-        ["warning service web: can move to another node, where its volume data is empty."],
+        ["notice service web: can move to another node, where its volume data is empty."],
     ),
     "a pinned volume": (
         volume(deploy__placement={"constraints": ["node.labels.db==true"]}),
@@ -214,7 +214,7 @@ CASES: dict[str, tuple[dict[str, Any], Swarm, list[str]]] = {
     "a volume, the swarm is unknown": (
         volume(),
         Swarm(),
-        ["warning service web: can move to another node"],
+        ["notice service web: can move to another node"],
     ),
     "reserved port": (
         changed(ports=["2377:80"]),

@@ -44,7 +44,10 @@ IN_ONE_RELEASE = {
     "the image at another path": (stack(kv=("redis:7", "new:/kv")), cluster(OLD), STORED, [RULE]),
     "the image without a volume": (stack(kv=("redis:8",)), cluster(OLD), STORED, [RULE]),
     "a successor without a restart policy": (
-        {**RENAMED, "services": {"kv": {"image": "kv:1", "volumes": ["new:/data"], "restart": "no"}}},
+        {
+            **RENAMED,
+            "services": {"kv": {"image": "kv:1", "volumes": ["new:/data"], "restart": "no"}},
+        },
         cluster(OLD),
         STORED,
         [RULE],
