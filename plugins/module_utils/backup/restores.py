@@ -23,7 +23,6 @@ from ..model.times import last_second, shown_time
 from ..nodes import drain
 from ..stackfile import mounts
 from ..stackfile.schedule import is_run
-from . import snapshot_choice
 from .snapshot_choice import THIS, Choice, Source, Target, choose, cluster_name, is_of
 
 # The label of a service that a restore has stopped: the IDs of the nodes that had its tasks.
@@ -34,9 +33,6 @@ STACK = "com.docker.stack.namespace"
 # A volume has these lists for each service under `users`, and merged for all its services.
 MERGED = ("stacks", "services", "interrupted", "running", "eligible")
 LINEAGE = ("cluster", "joined", "born", "restored", "empty", "tagged")
-# Version 1.1 had these two names here.
-RECOVERY_SECONDS = snapshot_choice.RECOVERY_SECONDS
-TIME_FORMATS = {"%Y-%m-%d": 86399, "%Y-%m-%dT%H:%M": 59, "%Y-%m-%dT%H:%M:%S": 0}
 SNAPSHOT_ID = re.compile("[0-9a-f]{8,64}")
 
 

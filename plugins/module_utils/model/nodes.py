@@ -8,10 +8,6 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from .node_names import node_name
-
-__all__ = ["node_name"]  # version 1.1 had it in this file
-
 # During maintenance, this node label holds the availability to restore, so that a later run can
 # finish an interrupted one.
 MAINTENANCE = "monsterstack.swarm.maintenance"

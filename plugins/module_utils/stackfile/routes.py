@@ -16,68 +16,19 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ..model.route_targets import CHECK
-from .route_claims import DOES, FORMS, PAGES, claims, owner_of
+from .route_claims import FORMS, PAGES
 from .route_labels import (
     ENABLE,
     PORT_LABEL,
-    are_read,
-    guarded_ports,
-    hosts_of,
-    is_enabled,
     is_true,
-    misread,
     rules_of,
-    wildcards_of,
 )
 from .route_values import (
     ANY,
     OMIT,
-    WAITS,
-    are_headers,
-    is_host,
-    is_login,
-    is_network,
-    is_path,
-    is_port,
-    is_route,
     typed,
     without_gateways,
 )
-
-# Version 1.1 had all these names in this file.
-__all__ = [
-    "ANY",
-    "DOES",
-    "EDGE",
-    "EDGE_ONLY",
-    "ENABLE",
-    "WAITS",
-    "are_headers",
-    "are_read",
-    "balanced",
-    "beside",
-    "claims",
-    "closed",
-    "full_name",
-    "guarded_ports",
-    "hosts_of",
-    "in_edge",
-    "is_enabled",
-    "is_host",
-    "is_login",
-    "is_network",
-    "is_path",
-    "is_port",
-    "is_route",
-    "is_true",
-    "labels_of",
-    "misread",
-    "open_host",
-    "owner_of",
-    "rules_of",
-    "typed",
-    "wildcards_of",
-]
 
 EDGE = "edge"  # the stack and the network
 # Followed by a container port that is reached through the edge alone, and so is not published.

@@ -14,7 +14,7 @@ from ...module_utils.model.findings import Finding, warning
 from ...module_utils.stackfile.interpolation import line_of
 from ...module_utils.stackfile.schema import as_list, as_mapping
 from .model import Application, Service
-from .secrets import ISSUED, OFF, SECRET, check_known, example_of, holders
+from .secrets import ISSUED, OFF, SECRET, example_of, holders
 
 # The application chooses these secrets itself, in any format.
 _OWN = re.compile(r"(?i)(?:PASS(?:WORD|WD)?|SECRET(?:_KEY(?:_BASE)?)?)$")
@@ -78,11 +78,6 @@ def unread_above(application: Application, home: Path) -> Iterator[Finding]:
         if file not in read and any(line_of(text, name) for name in names for text in texts):
             remedy = f"To use it, link it as {home}/.env."
             yield warning(str(file), "it is not read", remedy, "env-unread")
-
-
-def known_passwords(application: Application) -> Iterator[Finding]:
-    """Report the secrets that others can know. Version 1.1 had this name here."""
-    return check_known(application, {})
 
 
 def copies(application: Application, examples: dict[Path, Path]) -> dict[Path, str]:

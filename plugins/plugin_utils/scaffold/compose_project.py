@@ -36,12 +36,11 @@ from ..applications.proxies import proxies_of
 from ..output.subcommands import PROGRAM, Invocation, option_name
 from ..runtime import ignored_folders
 from ..stackfile import env_files, plain_stacks
-from . import application_servers, project, server_override
+from . import project, server_override
 from .application_report import public_ports
 from .application_servers import Server, hosts_text, is_address
 from .project import File, text_or_empty
 
-SERVER = application_servers.SERVER  # Version 1.1 had this name here.
 HOSTS, SETTINGS = "inventory/hosts.yml", "inventory/group_vars/all/cluster.yml"
 # Runs read or write these folders, so they cannot be the application's too.
 FOLDERS = ("inventory", "credentials", "backups", "artifacts")

@@ -26,10 +26,13 @@ RELEASED = ["a54c0fa1", pytest.param("1f23ccce", marks=pytest.mark.extended)]
 UNANNOUNCED = {("released_a54c0fa1", "monitoring"): {"edge-relay"}}
 DOCKER = shutil.which("docker")
 NOTES = PROJECT / "molecule/takeover/stacks/notes"
-REDIRECTS = yaml.safe_load((PROJECT / "meta/runtime.yml").read_text())["import_redirection"]
 FORMER_PATHS = {
-    new["redirect"].partition(".plugins.")[2]: old.partition(".plugins.")[2]
-    for old, new in REDIRECTS.items()
+    "module_utils.lint.comparison": "module_utils.checks.comparison",
+    "module_utils.records.history": "module_utils.release.history",
+    "module_utils.stackfile.relay": "module_utils.model.relay",
+    "module_utils.stackfile.routes": "module_utils.model.routes",
+    "plugin_utils.stackfile.documents": "plugin_utils.documents",
+    "plugin_utils.stackfile.plain_stacks": "plugin_utils.plain_stacks",
 }
 
 pytestmark = [

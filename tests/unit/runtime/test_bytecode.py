@@ -98,7 +98,7 @@ def test_ansible_compiles_the_library_once(tmp_path):
     script = f"""{COUNTED}
 from ansible.plugins.loader import init_plugin_loader
 init_plugin_loader([{str(PROJECT / "collections")!r}])
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils import phrases
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight import phrases
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import text
 print(sum(name in (phrases.__file__, text.__file__) for name in compiled))
 """
