@@ -5,15 +5,7 @@ site_description: From bare Linux hosts to a highly available Docker Swarm, with
 site_dir: artifacts/site
 use_directory_urls: false
 exclude_docs: _tools/
-hooks: [docs/_tools/links.py, docs/_tools/redirects.py]
-# Former names of pages, which redirect.
-not_in_nav: |
-  /architecture.md
-  /command-line.md
-  /lab.md
-  /looking.md
-  /services.md
-  /stack-file.md
+hooks: [docs/_tools/links.py]
 theme:
   name: material
   font: false  # no requests to other hosts

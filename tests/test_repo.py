@@ -622,7 +622,7 @@ def test_text_for_people_has_one_owner() -> None:
 
 
 # Parts of playbooks: alone they find nobody to work on.
-PARTS = ("command_line.yml", "options.yml", "in_turn.yml", "release.yml")
+PARTS = ("options.yml", "in_turn.yml", "release.yml")
 
 
 @pytest.mark.parametrize("playbook", [name for name in PLAYBOOKS if name not in PARTS])
@@ -720,7 +720,7 @@ def read_by(playbook: str) -> set[str]:
 def test_the_table_says_which_playbook_reads_a_word() -> None:
     """What a playbook's own plays read are its words; it takes none that nothing of it reads."""
     words = load("playbooks/vars/words.yml")["words"]
-    unlisted = (*PARTS, "preflight.yml", "survey.yml", "deploy.yml")
+    unlisted = (*PARTS, "preflight.yml", "deploy.yml")
     played = [name for name in PLAYBOOKS if name not in unlisted]
     table = {
         playbook: {name for name, word in words.items() if playbook in word.get("playbooks", ())}

@@ -437,7 +437,7 @@ def test_a_new_project_works_from_a_subfolder(project, monkeypatch):
 
 
 ECHO = """
-- import_playbook: monsterstack.swarm.command_line
+- import_playbook: monsterstack.swarm.options
 - hosts: localhost
   gather_facts: false
   tasks:

@@ -158,7 +158,6 @@ def test_destructive_playbook_advice_is_a_complete_command() -> None:
 
 READ_ONLY = (
     "audit.yml",
-    "command_line.yml",
     "doctor.yml",
     "help.yml",
     "locks.yml",
@@ -167,7 +166,6 @@ READ_ONLY = (
     "releases.yml",
     "stats.yml",
     "status.yml",
-    "survey.yml",
 )
 # Modules of ansible-core that change nothing on a host, and those that may write on the controller.
 INCLUDE = {"import_tasks", "include_tasks"}

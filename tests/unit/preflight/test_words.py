@@ -41,7 +41,7 @@ def test_every_extra_variable_and_playbook_has_help() -> None:
     readers = {name for word in WORDS.values() for name in word.playbooks}
     assert readers <= set(PLAYBOOKS)
     parts = {"options.yml", "in_turn.yml", "release.yml", "preflight.yml"}
-    parts |= {"command_line.yml", "survey.yml", "deploy.yml"}  # second names
+    parts |= {"deploy.yml"}  # a second name
     there = {path.name for path in (PROJECT / "playbooks").glob("*.yml")}
     assert set(PLAYBOOKS) == there - parts
 

@@ -129,7 +129,7 @@ def test_a_misspelt_key_in_guard_work_is_rejected(tmp_path: Path) -> None:
 @pytest.mark.extended
 def test_a_misspelt_input_of_the_survey_role_is_rejected(tmp_path: Path) -> None:
     """The operation would go on without the cluster's lock."""
-    wish = {"ansible.builtin.import_playbook": "survey.yml", "vars": {"survey_lok": "cluster"}}
+    wish = {"ansible.builtin.import_playbook": "preflight.yml", "vars": {"survey_lok": "cluster"}}
     done = Stage(tmp_path, {}).play([wish])
     assert done.code == 2, done.output
     assert "survey_lok: the role survey has no such input. Did you mean survey_lock?" in done.output

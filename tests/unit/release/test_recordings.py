@@ -48,7 +48,10 @@ configs:
     "definition.yml": json.dumps({"stack_definition": DEFINITION}),
 }
 AS_SITE = [
-    {"import_playbook": "survey.yml", "vars": {"survey_credentials": True, "survey_release": True}},
+    {
+        "import_playbook": "preflight.yml",
+        "vars": {"survey_credentials": True, "survey_release": True},
+    },
     {"import_playbook": "release.yml", "vars": {"release_judges_first": True}},
 ]
 

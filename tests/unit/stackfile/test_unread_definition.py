@@ -66,7 +66,7 @@ def test_a_rollback_takes_secrets_and_tag_from_the_record(tmp_path, key):
             {f"{OURS}.stack_lock": {**shown, "tag": "{{ __inputs.tag_from }}"}},
         ],
     }
-    plays = [{"ansible.builtin.import_playbook": "survey.yml", "vars": wishes}, release]
+    plays = [{"ansible.builtin.import_playbook": "preflight.yml", "vars": wishes}, release]
     done = play(tmp_path, plays, f"stack_definition: {{{key}: {{a: '{{{{ nope }}}}'}}}}")
     assert done.code == 0, done.output
     assert done.of("stack_lock")[0]["args"] == {

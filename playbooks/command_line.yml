@@ -1,4 +1,0 @@
----
-# Another name of options.yml.
-- name: Read the command line
-  ansible.builtin.import_playbook: options.yml

@@ -1,4 +1,0 @@
----
-# Another name of preflight.yml.
-- name: Run preflight
-  ansible.builtin.import_playbook: preflight.yml
