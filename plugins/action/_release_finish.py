@@ -127,7 +127,7 @@ class ActionModule(StackAction):
         faults = unjudged.route_faults(decode(RouteResult, route) for route in outcome.routes)
         return {
             **({"route_faults": faults} if faults else {}),
-            **({"commit": commit} if commit else {}),
+            **({"commit": commit} if commit and not request.config.values_only else {}),
             **({"job_images": jobs} if jobs else {}),
             "stack": outcome.stack,
             "tag": outcome.tag,
