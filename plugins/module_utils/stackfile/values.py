@@ -42,8 +42,8 @@ MOVED = {
 DROPPED = ("attach", "develop", "pull_policy")
 DROPPED_OF_PORTS = ("app_protocol", "name")
 GIVE = (
-    "Write {}=… to .env beside the file, or under NAME_env in the inventory, "
-    "where NAME is the stack or preview."
+    "Run `monsterstack env set {0}`, or write {0}=… under NAME_env in the inventory, where NAME is "
+    "the stack or preview. Before `init`, write it to .env beside the file."
 )
 
 

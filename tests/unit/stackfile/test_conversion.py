@@ -174,12 +174,13 @@ def test_anchors_and_merges_are_resolved_and_extension_sections_dropped() -> Non
 WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     "a variable without value": (
         "services:\n  web:\n    image: shop/web:$TAG",
-        "0.yml:3: the variable TAG has no value. Write TAG=… to .env beside the file, or under "
-        "NAME_env in the inventory, where NAME is the stack or preview.",
+        "0.yml:3: the variable TAG has no value. Run `monsterstack env set TAG`, or write TAG=… "
+        "under NAME_env in the inventory, where NAME is the stack or preview. Before `init`, write "
+        "it to .env beside the file.",
     ),
     "with a message": (
         service({"hostname": "${HOST:?name it}"}),
-        "0.yml:1: the variable HOST has no value (name it). Write HOST=…",
+        "0.yml:1: the variable HOST has no value (name it). Run `monsterstack env set HOST`",
     ),
     "a lonely dollar": (
         service({"labels": {"auth": "me:$2y$05$x"}}),
@@ -269,7 +270,7 @@ WRONG: dict[str, tuple[Mapping[str, Any] | str, str]] = {
     ),
     "a secret without a variable": (
         {**service({}), "secrets": {"key": {"environment": "KEY"}}},
-        "0.yml: secrets.key: the variable KEY has no value. Write KEY=…",
+        "0.yml: secrets.key: the variable KEY has no value. Run `monsterstack env set KEY`",
     ),
     "no YAML": ("services: [", "0.yml: the compose file is not valid YAML: line "),
     "a tab": (
