@@ -58,7 +58,7 @@
       vars:
         stack_name: "{{ __stack }}"
         stack_services: "{{ __run.services }}"
-        __stack_saves: true  # the maintenance is done, and must not end as a rejection
+        stack_saves_data: true  # the maintenance is done, and must not end as a rejection
 
 - name: Unlock the cluster if nothing was rebalanced
   hosts: "{{ 'all:!all' if 'in_turn' in groups and rebalance | default(true) | bool else 'swarm_primary' }}"

@@ -15,6 +15,7 @@ from ..module_utils.stackfile import objects
 from ..plugin_utils.preflight.container_data import TO_SAVE, ContainerData, Mode
 from ..plugin_utils.runtime.controller_action import ControllerAction
 
+COUNT = "count"
 NAMES: dict[str, Any] = {"type": "list", "elements": "str"}
 SPEC: dict[str, Any] = {
     "stack": {"type": "str"},
@@ -23,7 +24,7 @@ SPEC: dict[str, Any] = {
     "nodes": NAMES,
     "node_changes": {"type": "dict"},
     "jobs": {"type": "bool", "default": True},
-    "mode": {"type": "str", "choices": [mode.value for mode in Mode], "default": "reject"},
+    "mode": {"type": "str", "choices": [COUNT, *map(str, Mode)], "default": "reject"},
 }
 
 
@@ -35,6 +36,8 @@ class ActionModule(ControllerAction):
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         data = ContainerData(self, task_vars)
         tasks = [task for task in data.tasks if is_selected(task, args, data.facts)]
+        if args["mode"] == COUNT:
+            return {"changed": False, "tasks": len(tasks)}
         changes = args["node_changes"]
         drained = [task for task in tasks if changes and _is_drained(task, changes, data.facts)]
         result = data.protect([task for task in tasks if task not in drained], Mode(args["mode"]))

@@ -21,6 +21,8 @@ stack_built: []
 
 # With `tasks_from: restart.yml`, `stop.yml`, `start.yml` or `spread.yml`: the services that are meant; none: all.
 stack_services: []
+# With `tasks_from: spread.yml`: save a copy of the data outside volumes, instead of rejecting the work.
+stack_saves_data: false
 
 # With `tasks_from: remove.yml`: refuse while the swarm has other stacks, because it is to end too.
 stack_alone: false

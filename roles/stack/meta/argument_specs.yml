@@ -44,6 +44,10 @@ argument_specs:
         elements: str
         default: []
         description: Services that the entry points C(restart.yml), C(stop.yml), C(start.yml) and C(spread.yml) work on; empty for all.
+      stack_saves_data:
+        type: bool
+        default: false
+        description: With C(tasks_from=spread.yml), whether data outside volumes is saved instead of rejecting the work.
       stack_alone:
         type: bool
         default: false

@@ -1,5 +1,11 @@
 ---
 # An entry point: Swarm moves no task to a node that is new or was away.
+- name: Spread | Count the tasks that may have data outside their volumes
+  monsterstack.swarm._container_data:
+    stack: "{{ stack_name }}"
+    mode: count
+  register: __stack_at_risk
+
 - name: Spread | Find the services whose tasks would be replaced
   monsterstack.swarm.service_spread:
     stack: "{{ stack_name }}"
@@ -7,15 +13,13 @@
   check_mode: true
   changed_when: false
   register: __stack_uneven
-  when: >-
-    hostvars.values() | map(attribute='survey_host', default={}) | map('list') | flatten
-    | intersect(['container_writes', 'scan_failure', 'left_out']) | length > 0
+  when: __stack_at_risk.tasks > 0
 
 - name: Spread | Protect the data outside volumes
   monsterstack.swarm._container_data:
     stack: "{{ stack_name }}"
     services: "{{ __stack_uneven.spread | default([]) }}"
-    mode: "{{ 'save' if __stack_saves | default(false) else 'reject' }}"
+    mode: "{{ 'save' if stack_saves_data else 'reject' }}"
   register: __stack_protected
 
 - name: Spread | Save a copy of the data

@@ -9,7 +9,11 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.monsterstack.swarm.plugins.action._container_data import SPEC, is_selected
+from ansible_collections.monsterstack.swarm.plugins.action._container_data import (
+    SPEC,
+    ActionModule,
+    is_selected,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import (
     container_data as checks,
 )
@@ -358,7 +362,7 @@ def test_the_options_select_the_tasks(run, options, selected):
 
 
 ACTION = "monsterstack.swarm._container_data"
-SHOP = {"__stack": "shop", "stack_name": "shop"}
+SHOP = {"__stack": "shop", "stack_name": "shop", "stack_saves_data": False}
 DRAINED = {"specs": [{"hostname": "w1", "availability": "drain"}]}
 RELABELLED = {"specs": [{"hostname": "w1", "labels": {"disk": "hdd"}}]}
 PLAN = {"survey_plan": {"exists": True}, "__managers": ["m1"]}
@@ -390,7 +394,7 @@ COMMANDS = [
     ("roles/stack/tasks/spread.yml", {**SHOP, "__stack_uneven": {"skipped": True}}, None),
     (
         "roles/stack/tasks/spread.yml",
-        {**SHOP, "__stack_uneven": {"spread": ["web"]}, "__stack_saves": True},
+        {**SHOP, "__stack_uneven": {"spread": ["web"]}, "stack_saves_data": True},
         "saved",
     ),
     ("playbooks/teardown.yml", {**SHOP, "volumes": "true"}, "warning"),
@@ -400,7 +404,7 @@ COMMANDS = [
 def task_in(file):
     entries = yaml.safe_load((PROJECT / file).read_text())
     inner = [task for one in entries for key in ("pre_tasks", "tasks") for task in one.get(key, ())]
-    return next(task for task in [*entries, *inner] if ACTION in task)
+    return next(task for task in reversed([*entries, *inner]) if ACTION in task)
 
 
 def test_each_command_is_rejected_or_saves_a_copy_without_any_setting(tmp_path):
@@ -430,6 +434,14 @@ def test_each_command_is_rejected_or_saves_a_copy_without_any_setting(tmp_path):
     expected = [str(level) for _file, _variables, level in COMMANDS]
     assert done.stdout.split("LEVELS")[1].split()[0].split(",") == expected, done.stdout
     assert f"ignored={expected.count('error')}" in done.stdout
+
+
+@pytest.mark.parametrize(("stack", "count"), [("shop", 1), ("blog", 0)])
+def test_the_tasks_with_data_are_counted_without_a_rejection(run, stack, count):
+    args = {name: option.get("default") for name, option in SPEC.items()}
+    variables = {"groups": {"workers": ["w1"]}, "hostvars": {"w1": {"survey_host": facts()["w1"]}}}
+    result = ActionModule.work(run, args | {"stack": stack, "mode": "count"}, variables)
+    assert result == {"changed": False, "tasks": count}
 
 
 def test_result_json_has_the_findings(run):
