@@ -9,23 +9,32 @@ import os
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, Protocol
 
 import yaml
 
 from ...module_utils.volumes.keep_model import Addition
 from ..applications.data import OVERRIDE
-from ..release.resolved_stack import ResolvedStack
 from .server_override import yaml_key
 from .stack_list import inserted
 
 
-def stack_files(stack: ResolvedStack) -> list[Path]:
+class Stack(Protocol):
+    """A stack's folder, and the names of its plain stack files."""
+
+    @property
+    def folder(self) -> str: ...
+
+    @property
+    def files(self) -> Sequence[str]: ...
+
+
+def stack_files(stack: Stack) -> list[Path]:
     """Return the stack's files in the order in which they are merged. A template has none."""
     return [Path(os.path.abspath(Path(stack.folder, name))) for name in stack.files]
 
 
-def file_to_edit(stack: ResolvedStack) -> Path:
+def file_to_edit(stack: Stack) -> Path:
     """Return the override file, or else the last stack file. Raises ValueError for a template."""
     files = stack_files(stack)
     if not files:
