@@ -202,14 +202,14 @@ class Context:
             "release": values.get("release"),
         }
         state = {run.stack: values.get("__stack_running", {}) if running is None else running}
+        if flag(values, "values_only") and (current := state[run.stack].get("current")):
+            stack = self._take(located, {**asked, "pull": False}, state)[run.stack]
+            if not stack["files"] or "tag" in values or promotion.VARIABLE in values:
+                text = "it needs a plain stack file, and changes no image. Release without it."
+                raise AnsibleOptionsError(f"values_only: {text}")
+            return {run.stack: stack | values_only.running_inputs(stack, current)}
         if source := values.get(promotion.VARIABLE):
             return self._promoted(str(source), {**asked, "pull": False}, state)
-        if flag(values, values_only.VARIABLE) and (current := state[run.stack].get("current")):
-            stack = self._take(located, {**asked, "pull": False}, state)[run.stack]
-            if not stack["files"] or "tag" in values:
-                text = "it needs a plain stack file, and takes no tag. Release without it."
-                raise AnsibleOptionsError(f"{values_only.VARIABLE}: {text}")
-            return {run.stack: stack | values_only.running_inputs(stack, current)}
         stacks = self._take(located, asked, state)
         data = stacks.get(run.stack)
         if data and data["build"]:
@@ -371,7 +371,7 @@ class Context:
     def _value_places(self) -> Places | None:
         """Where a release of only the values differs from the running one, if there is one."""
         running = self.values.get("__stack_running", {})
-        if not (flag(self.values, values_only.VARIABLE) and running.get("current")):
+        if not (flag(self.values, "values_only") and running.get("current")):
             return None
         return decode(Places, self.plain["supplied"]["places"])
 
