@@ -11,7 +11,6 @@ from ..dialect.supplied import KEY, Places, Variables
 from ..model.api import Api
 from ..stackfile.schema import as_mapping, pairs
 
-VARIABLE = "values_only"
 # A variable in one of these keys of a service is a value. In another key it is structure.
 KEYS = ("command", "entrypoint", "healthcheck", "labels")
 

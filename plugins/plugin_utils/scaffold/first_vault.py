@@ -57,7 +57,7 @@ def prepared(vault: StackVault, plain: PlainStack) -> tuple[StackVault, list[str
 
 
 def _add_password(folder: Path, plain: PlainStack) -> None:
-    """Ignore a new password, write it, and name it in ansible.cfg. An existing one is kept."""
+    """Ignore a new password, write it, and let ansible.cfg name it. An existing one is kept."""
     config = folder / "ansible.cfg"
     if constants.CONFIG_FILE and Path(constants.CONFIG_FILE).resolve() != config.resolve():
         raise ValueError(
