@@ -42,7 +42,6 @@ action_groups:
     - engine_start
     - host_info
     - image_info
-    - images_absent
     - job_absent
     - node_archive
     - node_checkup
@@ -95,8 +94,6 @@ plugin_routing:
     engine_start:
       action_plugin: monsterstack.swarm._print_failure
     image_info:
-      action_plugin: monsterstack.swarm._print_failure
-    images_absent:
       action_plugin: monsterstack.swarm._print_failure
     registry_login_info:
       action_plugin: monsterstack.swarm._print_failure

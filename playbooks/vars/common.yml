@@ -17,7 +17,7 @@ __nodes: "{{ __managers + __workers }}"
 # The stack that the run is about, and whether it is a further instance of another one.
 __stack: "{{ lookup('monsterstack.swarm.stack_name', 'monsterstack') }}"
 __instance: "{{ __stack != lookup('monsterstack.swarm.stack_file', __stack, folder=true) | basename }}"
-# The resolved configuration of the run's stacks (the module stack_inputs). It is resolved again under the stack's lock.
+# The resolved configuration of the run's stacks (plugin_utils/release/stack_inputs.py). It is resolved again under the stack's lock.
 __inputs_all: "{{ survey_inputs.stacks if survey_inputs is defined else lookup('monsterstack.swarm._context', 'stacks') }}"
 __inputs: "{{ __inputs_all[__stack] }}"
 # What the cluster remembers of the stack: as its lock has read it, else as the preflight of site.yml saw it.

@@ -10,7 +10,7 @@ version_added: 0.1.0
 short_description: "[INTERNAL] The images of a release that have to be asked for"
 description:
   - Turns what a stack is made of into the list that the role C(images) works through.
-  - Reads no sources; P(monsterstack.swarm.planned_builds#filter) does for what has to be built.
+  - Reads no sources.
 positional: _input
 options:
   _input:

@@ -61,7 +61,7 @@ class LookupModule(LookupBase):
     def run(
         self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[dict[str, Any]]:
-        """Return one dictionary. The action stack_inputs reports errors in the files."""
+        """Return one dictionary. Preflight reports errors in the files."""
         self.set_options(var_options=variables, direct=kwargs)
         folder, name = terms[0], self.get_option("name")
         if not plain_stacks.is_plain(folder):

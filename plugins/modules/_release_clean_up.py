@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: _release_clean_up
 short_description: "[PRIVATE] Remove what earlier releases left on a node and in its registry"
 description:
-  - Starts a process that removes O(images) as M(monsterstack.swarm.images_absent) does, and does
+  - Starts a process that removes O(images) if this collection manages them, and does
     not wait for it. An image that stays goes after a later release.
   - With O(address), it lets the registry's unused images expire. It waits for their rare removal,
     because a following release would find the cluster locked and the registry stopped.

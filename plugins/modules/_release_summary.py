@@ -17,7 +17,7 @@ options:
     type: dict
     default: {}
   inputs:
-    description: What M(monsterstack.swarm.stack_inputs) says of the stack.
+    description: The stack's resolved configuration.
     type: dict
     required: true
   nodes:
@@ -26,7 +26,7 @@ options:
     elements: str
     required: true
   summary:
-    description: Further options of P(monsterstack.swarm.release_summary#filter).
+    description: Further arguments of C(release_summary) in C(module_utils/release/summary.py).
     type: dict
     default: {}
   images:

@@ -27,7 +27,7 @@ options:
     description: Instead of O(text), the stack file without digests, pins and names of secrets.
     type: dict
   inputs:
-    description: What M(monsterstack.swarm.stack_inputs) says of the stack.
+    description: The stack's resolved configuration.
     type: dict
     default: {}
   pins:

@@ -82,7 +82,7 @@ options:
     type: dict
     default: {}
   errors:
-    description: What was found wrong before, as M(monsterstack.swarm.stack_inputs) returns it.
+    description: What was found wrong before in the stacks' definitions.
     type: list
     elements: dict
     default: []

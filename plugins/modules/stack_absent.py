@@ -70,7 +70,7 @@ options:
     version_added: 1.1.0
   images:
     description:
-      - With O(scope=volumes), images to remove last, as M(monsterstack.swarm.images_absent) does.
+      - With O(scope=volumes), images to remove last, if this collection manages them.
     type: list
     elements: str
     default: []
@@ -118,7 +118,7 @@ retired:
   version_added: 0.2.0
 unused:
   description:
-    - The images for M(monsterstack.swarm.images_absent). These are RV(retired) and, unless another
+    - The images to remove from the nodes. These are RV(retired) and, unless another
       stack is locked, those of O(built) that nothing names.
   returned: when O(scope=swarm)
   type: list

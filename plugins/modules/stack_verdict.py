@@ -201,7 +201,6 @@ timeline:
 ended:
   description:
     - The containers that explain what has not converged, on nodes that the swarm reaches.
-    - P(monsterstack.swarm.ended_containers#filter) says why they ended.
   returned: always
   type: list
   elements: dict

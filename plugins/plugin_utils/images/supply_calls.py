@@ -75,7 +75,7 @@ def exchange(
 
 
 class SupplyAction(StackAction):
-    """The base class of the actions _images_supply and images_build."""
+    """The base class of the action _images_supply."""
 
     sent = 0  # bytes of archives
     relay: Callable[[str, str], None] | None = None  # gets the progress instead of the display

@@ -15,7 +15,7 @@ from ...module_utils.stackfile.definition_data import CarriedKeys
 
 @dataclass(frozen=True)
 class ResolvedStack(Inputs):
-    """Inputs with the stack's paths and findings, which the module stack_inputs documents."""
+    """Inputs with the stack's paths and findings."""
 
     definition: CarriedKeys = field(default_factory=CarriedKeys)
     files: list[str] = field(default_factory=list)  # the plain stack files that were read

@@ -98,7 +98,8 @@ def take(
 ) -> dict[str, dict[str, Any]]:
     """Return the resolved inputs by stack name. Each of `stacks` is {name, file, folder}.
 
-    Each value is a ResolvedStack as JSON. The module stack_inputs documents `asked` and `running`.
+    Each value is a ResolvedStack as JSON. `asked` has the fields of Asked, and `running`
+    has what stack_lock or stack_release returned, by stack name.
 
     A stack with a `problem` instead of a `file` is taken without its definition. With `lenient` so
     is one whose definition cannot be evaluated. Raises DefinitionError and MissingReleaseError.

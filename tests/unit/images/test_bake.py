@@ -1,9 +1,8 @@
-"""What a builder gets, what it keeps, and what it says of a build that fails."""
+"""What a builder gets, and what it keeps."""
 
 from __future__ import annotations
 
 import os
-import platform
 import time
 from pathlib import Path
 
@@ -15,7 +14,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.images.bake imp
     remove_left,
 )
 from tests.unit.fake_builder import received
-from tests.unit.stand_ins import OURS, Stage
 
 
 def test_the_builder_receives_sources_with_their_modes_and_symlinks(tmp_path: Path) -> None:
@@ -63,49 +61,3 @@ def test_only_old_folders_of_builds_are_removed(tmp_path: Path) -> None:
     assert sorted(os.listdir(tmp_path)) == ["loaded.tar", f"{PREFIX}1", "theirs"]
     remove_left(tmp_path, time.time() + DAY)
     assert sorted(os.listdir(tmp_path)) == ["loaded.tar", "theirs"]
-
-
-def test_a_failed_build_is_reported_once_and_leaves_no_files(tmp_path: Path) -> None:
-    client = tmp_path / "bin/docker"
-    client.parent.mkdir()
-    layer = f"#6 sha256:{'c' * 64} 69MB / 184MB 7.9s"
-    client.write_text(f"#!/bin/sh\necho '{layer}\nERROR: failed to solve' >&2\nexit 1\n")
-    client.chmod(0o755)
-    bake = {"name": "image0", "target": {"args": {"TOKEN": "hush"}}}
-    task = {f"{OURS}.images_build": {"builds": "{{ mine }}", "folder": str(tmp_path / "builds")}}
-    path = {"PATH": f"{client.parent}:{os.environ['PATH']}"}
-    done = Stage(tmp_path / "stage", {}).play(
-        [{"hosts": "managers", "gather_facts": False, "environment": path, "tasks": [task]}],
-        mine=[{"context": str(client.parent), "bake": bake}],
-        ansible_remote_tmp=str(tmp_path / "sent"),
-    )
-    assert done.code == 2, done.output
-    assert f"{platform.node()}: the build failed with the exit code 1." in done.output
-    assert done.output.count("ERROR: failed to solve") == 1, done.output
-    assert layer not in done.output
-    assert "hush" not in done.output
-    assert [*tmp_path.glob("builds/*"), *tmp_path.glob("sent/*")] == []
-
-
-@pytest.mark.parametrize(
-    ("code", "after"), [(0, ["tag r/web:src-1 r/web:2", "push r/web:2"]), (1, [])]
-)
-def test_the_release_tag_is_pushed_only_after_a_successful_build(
-    tmp_path: Path, code: int, after: list[str]
-) -> None:
-    client = tmp_path / "bin/docker"
-    client.parent.mkdir()
-    client.write_text(f'#!/bin/sh\necho "$@" >>{tmp_path}/calls\nexit {code}\n')
-    client.chmod(0o755)
-    build = {
-        "context": str(client.parent),
-        "image": {"name": "r/web", "tag": "2", "source_hash": "1"},
-        "bake": {"name": "image0", "target": {"tags": ["r/web:src-1"]}},
-    }
-    task = {f"{OURS}.images_build": {"builds": [build], "folder": str(tmp_path / "builds")}}
-    path = {"PATH": f"{client.parent}:{os.environ['PATH']}"}
-    done = Stage(tmp_path / "stage", {}).play(
-        [{"hosts": "managers", "gather_facts": False, "environment": path, "tasks": [task]}]
-    )
-    assert done.code == 2 * code, done.output
-    assert (tmp_path / "calls").read_text().splitlines()[1:] == after

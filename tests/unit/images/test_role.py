@@ -3,6 +3,7 @@
 import hashlib
 import json
 import os
+import platform
 import random
 import re
 import socketserver
@@ -98,6 +99,21 @@ def test_a_rebuild_needs_one_module_call_and_leaks_no_secret(tmp_path, play):
     assert (tmp_path / "pushed").read_text().split() == ["reg.test/web:1", "reg.test/web:2"]
     assert re.search(r"=reg.test/web:2@sha256:\w{64}=2", done.output)
     assert not re.search("hush|sourcetext", done.output)
+    assert not [*tmp_path.glob("builds/**/*.secret*"), *tmp_path.glob("sent/*")]
+
+
+def test_a_failed_build_is_reported_once_and_leaves_no_tag_or_file(tmp_path, play):
+    layer = f"#6 sha256:{'c' * 64} 69MB / 184MB 7.9s"
+    failure = f"buildx) echo '{layer}\nERROR: failed to solve' >&2; exit 1\n"
+    (tmp_path / "bin/docker").write_text(CLIENT.format(folder=tmp_path).replace("buildx)", failure))
+    play["vars"]["images_build_args"] = {"TOKEN": "hush"}
+    done = Stage(tmp_path / "stage", {}).play([play], ansible_remote_tmp=str(tmp_path / "sent"))
+    assert done.code == 2, done.output
+    assert f"{platform.node()}: the build failed with the exit code 1." in done.output
+    assert done.output.count("ERROR: failed to solve") == 1, done.output
+    assert layer not in done.output
+    assert "hush" not in done.output
+    assert (tmp_path / "pushed").read_text() == ""
     assert not [*tmp_path.glob("builds/**/*.secret*"), *tmp_path.glob("sent/*")]
 
 

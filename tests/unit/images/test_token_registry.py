@@ -7,6 +7,7 @@ import json
 import os
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import asdict
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from threading import Thread
@@ -14,8 +15,9 @@ from typing import Any
 
 import docker
 import pytest
+from ansible.module_utils.testing import patch_module_args
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import envelope, host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
     lookup as image_lookup,
@@ -23,9 +25,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
     removal as image_removal,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.supply_order import Order
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import pipelines
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import store as records
 from ansible_collections.monsterstack.swarm.plugins.modules import (
+    _images_supply,
     _standby_images,
     registry_login_info,
 )
@@ -242,15 +246,18 @@ def test_an_image_is_pushed_with_a_login_that_is_not_stored(place, other, tmp_pa
     digest = real_registry.push(place, "acme/web", "src-1", "ci")
     programs = real_registry.unpack(tmp_path.parents[1] / "programs")
     monkeypatch.setenv("PATH", f"{programs}/bin:{os.environ['PATH']}")
-    push = {
-        "tags": {f"{other}/acme/web:2": f"{other}/acme/web@{digest}"},
-        "folder": str(tmp_path / "builds"),
-        "login": {"address": other, "username": "ci", "password": "may-push"},
-    }
-    done = play(
-        place, tmp_path, monkeypatch, [{"address": other, **READS}], {f"{OURS}.images_build": push}
-    )
+    done = play(place, tmp_path, monkeypatch, [{"address": other, **READS}])
     assert done.code == 0, done.output
+    order = Order(
+        folder=str(tmp_path / "builds"),
+        tags={f"{other}/acme/web:2": f"{other}/acme/web@{digest}"},
+        push_login={"address": other, "username": "ci", "password": "may-push"},
+    )
+    key = envelope.new_key()
+    args = {"order": envelope.seal(asdict(order), key), "key": key, "docker_host": place.engine}
+    args["_ansible_remote_tmp"] = str(tmp_path / ".ansible/tmp")
+    with patch_module_args(args), pytest.raises(SystemExit, match="0"):
+        _images_supply.main()
     assert place.client.api.inspect_distribution(f"{other}/acme/web:2", READS)
     stored = json.loads((tmp_path / ".docker/config.json").read_text())["auths"][other]["auth"]
     assert base64.b64decode(stored) == b"deploy:may-only-pull"
