@@ -91,6 +91,7 @@ class Options:
     edge: Api | None = None  # the fields of relay.Edge
     move: Move = Move.SAFE  # which services may leave the network `edge`
     restores: bool = False  # the text is a recorded release
+    is_rollback: bool = False  # it has none of today's values either
     schedule: Api = field(default_factory=dict)  # as in definition.yml
     is_preview: bool = False
     pulls: bool = False  # the manager may pull images, to read them
@@ -449,7 +450,7 @@ def _compare_document(
     versions = {name: int(index) for name, index in options.before.items()}
     watch = verdict.Watch(stack, versions, started=snapshot.now)
     # A rollback is compared with what it replaces, because it has no other release to return to.
-    differing = [] if options.restores else unjudged.services(good, view.running)
+    differing = [] if options.is_rollback else unjudged.services(good, view.running)
     broken = unjudged.failing_since(stack, differing, snapshot)
     kept = [name for name in kept if name not in broken]
     return Comparison(

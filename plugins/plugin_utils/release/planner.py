@@ -213,6 +213,7 @@ def _comparison_options(
         edge=config.edge,
         move=move,
         restores=config.is_from_record,
+        is_rollback=bool(config.recorded),
         schedule=config.schedule,
         is_preview=config.is_preview,
         pulls=_pulls(request),
