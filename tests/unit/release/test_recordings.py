@@ -24,7 +24,7 @@ RUNNING = {
     "current": {"number": 1, "tag": "1", "images": {"web": f"web:1@{OLD}"}},
     "secrets": [],
     "versions": {"web": 7},
-    "running": {"web": {"replicas": 2}},
+    "running": {"web": {"replicas": 2, "image": "web:1"}},
 }
 WEB = {"verdict": "converged", "running": 2, "desired": 2, "image": "web:2", "seconds": 4.0}
 WEB |= {"message": "all tasks run", "last_error": None, "nodes": ["m1", "m1"]}
