@@ -167,14 +167,3 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _volume_move_plan:
       action_plugin: monsterstack.swarm._print_failure
-    # Old names; docs/upgrading.md lists them.
-    image_digests:
-      redirect: monsterstack.swarm.image_info
-      deprecation:
-        removal_version: 2.0.0
-        warning_text: Use monsterstack.swarm.image_info.
-    swarm_status:
-      redirect: monsterstack.swarm.swarm_info
-      deprecation:
-        removal_version: 2.0.0
-        warning_text: Use monsterstack.swarm.swarm_info.

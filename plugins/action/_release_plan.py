@@ -117,7 +117,6 @@ class ActionModule(StackAction):
             canary_seconds=float(inputs.value("canary").get("seconds", 0)),
             timeout=inputs.number("timeout"),
             locked=inputs.flag("locked"),
-            login=inputs.flag("login"),
             lint=inputs.flag("lint"),
             built=[config.images[name] for name in inputs.value("built") if name in config.images],
             ssh_ports=inputs.evaluate(SSH_PORTS),

@@ -36,7 +36,6 @@ from ..plugin_utils import _compat
 from ..plugin_utils.output import printing, progress
 from ..plugin_utils.probe import filtered_ports
 from ..plugin_utils.probe.relay import Relay
-from ..plugin_utils.runtime import deprecated
 from ..plugin_utils.runtime.outliving import run_module
 
 # The error for a probe that should run on a host, when the task has only the controller.
@@ -56,7 +55,6 @@ class ActionModule(ActionBase):
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
         _validation, args = self.validate_argument_spec(argument_spec=SPEC, required_if=REQUIRED_IF)
-        deprecated.options(self, "wait")
         groups = (task_vars or {}).get("groups") or {}
         if args["probe"]["asked_from"] == HOST and not self._has_host(task_vars or {}):
             return printing.refuse(self, NO_MANAGER.format(", ".join(groups.get("managers", []))))
@@ -72,7 +70,7 @@ class ActionModule(ActionBase):
                 return self._complete(args, task_vars or {})
             folder = _own_folder(args)
             if args["state"] == "stopped":
-                return self._stop(folder, args, args["wait"])
+                return self._stop(folder, args)
             return self._watch(folder, args)
         except (ProbeError, ValueError, OSError) as problem:
             raise AnsibleActionFail(f"availability_probe: {problem}") from problem

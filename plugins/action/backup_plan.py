@@ -7,14 +7,13 @@ from __future__ import annotations
 import dataclasses
 import time
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any
 
 from ..module_utils.backup.archive import KEYS, ArchiveError, Keys
 from ..module_utils.backup.archive_plan import BackupPlan, plan_backup
 from ..module_utils.backup.archive_restore import Archive, RestorePlan, plan_restore
-from ..module_utils.nodes.plan_types import Host, inventory_hosts
+from ..module_utils.nodes.plan_types import inventory_hosts
 from ..plugin_utils.output import printing
-from ..plugin_utils.runtime import deprecated
 from ..plugin_utils.runtime.controller_action import ControllerAction
 
 SPEC: dict[str, Any] = {
@@ -30,10 +29,6 @@ SPEC: dict[str, Any] = {
     "aside": {"type": "bool", "default": False},
     "archives": {"type": "list", "elements": "dict", "default": []},
     "keys": KEYS,
-    "info_variable": {"type": "str"},
-    "not_kept": {"type": "list", "elements": "str", "default": []},
-    "manifest": {"type": "dict"},
-    "archive": {"type": "str", "default": "the archive"},
 }
 
 
@@ -41,19 +36,15 @@ class ActionModule(ControllerAction):
     """Works on the controller alone, from what was registered on every host."""
 
     spec = SPEC
-    constraints: ClassVar = {"mutually_exclusive": [("manifest", "archives")]}
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        deprecated.options(self, "info_variable", "not_kept", "manifest", "archive")
-        hosts = inventory_hosts(deprecated.with_host_info(task_vars, args["info_variable"]), args)
+        hosts = inventory_hosts(task_vars, args)
         plan: BackupPlan | RestorePlan
         looked = {
             host.name: task_vars["hostvars"][host.name].get(args["looked_variable"]) or {}
             for host in hosts
         }
-        if args["manifest"] is not None:
-            plan = _restore_one(hosts, args["manifest"], args["archive"])
-        elif not args["archives"]:
+        if not args["archives"]:
             at = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
             plan = plan_backup(
                 hosts,
@@ -65,8 +56,6 @@ class ActionModule(ControllerAction):
                 args["stacks"],
                 args["state"],
             )
-            if names := ", ".join(args["not_kept"]):
-                plan.notices.append(f"not backed up, because they were not requested: {names}.")
         else:
             archives = [
                 Archive(path.name, Path(entry["folder"]).name, entry["manifest"], entry["path"])
@@ -88,13 +77,3 @@ class ActionModule(ControllerAction):
             **dataclasses.asdict(plan),
             **printing.say(self._display, plan.steps + plan.notices),
         }
-
-
-def _restore_one(hosts: list[Host], manifest: dict[str, Any], name: str) -> RestorePlan:
-    """Plan for the deprecated option `manifest`: one archive, opened into `local_dir`."""
-    plan = plan_restore(hosts, [Archive(name, ".", {"stack": "", **manifest}, name)], {})
-    plan.state_file = plan.state_file.removeprefix("./")
-    for volumes in plan.volumes.values():
-        for volume in volumes:
-            volume["file"] = volume["file"].removeprefix("./")
-    return plan

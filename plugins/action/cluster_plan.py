@@ -14,7 +14,6 @@ from ..module_utils.nodes.plan import make_plan
 from ..module_utils.nodes.plan_types import Plan, Wishes, inventory_hosts
 from ..module_utils.nodes.quorum_recovery import Recovery, plan_recovery
 from ..plugin_utils.output import printing
-from ..plugin_utils.runtime import deprecated
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.stackfile.selection import read_all, stack_pins
 
@@ -34,8 +33,6 @@ SPEC: dict[str, Any] = {
     "guest": {"type": "bool", "default": False},
     "needs_cluster": {"type": "bool", "default": False},
     "works_on": {"type": "list", "elements": "str"},
-    "info_variable": {"type": "str"},
-    "fail": {"type": "bool", "default": True},
 }
 
 
@@ -45,8 +42,7 @@ class ActionModule(ControllerAction):
     spec = SPEC
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        deprecated.options(self, "info_variable", "fail")
-        hosts = inventory_hosts(deprecated.with_host_info(task_vars, args["info_variable"]), args)
+        hosts = inventory_hosts(task_vars, args)
         texts, unread = read_all(args["stacks_dir"]) if args["stacks_dir"] else ({}, [])
         other_pins, wrong = stack_pins(texts)
         unread += wrong
@@ -74,7 +70,7 @@ class ActionModule(ControllerAction):
                 )
             else:
                 plan.notices.append(text)
-        if plan.errors and args["fail"]:
+        if plan.errors:
             return printing.refuse(self, rejections("cluster-plan", plan.errors))
         result: dict[str, Any] = {"changed": False, **dataclasses.asdict(plan)}
         if isinstance(plan, Recovery):

@@ -16,12 +16,10 @@ from ..module_utils.hosts.patches import Pending
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.findings import Finding
 from ..module_utils.model.hosts import InventoryHost, inventory_host, swarm_mtu
-from ..module_utils.model.ports import DATA_PORT
 from ..module_utils.postgres import report as postgres
 from ..plugin_utils.output import node_loss, printing, reports
 from ..plugin_utils.preflight.container_data import ContainerData
 from ..plugin_utils.preflight.skip_checks import skip_checks
-from ..plugin_utils.runtime import deprecated
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.stackfile.selection import listed_names
 
@@ -45,13 +43,10 @@ READ = (HOST_INFO, "ansible_host", "ansible_connection", "swarm_advertise_addres
 SPEC: dict[str, Any] = {
     "managers": {"type": "list", "elements": "str", "required": True},
     "workers": {"type": "list", "elements": "str", "required": True},
-    "data_port": {"type": "int"},
+    "data_port": {"type": "int", "required": True},
     "shared": {"type": "list", "elements": "str", "default": []},
     "report": {"type": "path"},
     "preflight": {"type": "list", "elements": "dict", "default": []},
-    "info_variable": {"type": "str"},
-    "checkup_variable": {"type": "str"},
-    "status_variable": {"type": "str"},
     "paths": {
         "type": "dict",
         "options": {
@@ -68,14 +63,7 @@ class ActionModule(ControllerAction):
     spec = SPEC
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        deprecated.options(self, "info_variable", "checkup_variable", "status_variable")
-        if args["data_port"] is None:
-            deprecated.notice("Calling doctor without data_port")
-        names = {
-            "__node_checkup": args["checkup_variable"],
-            status.REGISTERED: args["status_variable"],
-        }
-        hostvars = deprecated.Registered(task_vars["hostvars"], args["info_variable"], names)
+        hostvars = task_vars["hostvars"]
         hosts: list[InventoryHost] = []
         found: dict[str, dict[str, Any]] = {kind: {} for kind, _name, _key in REGISTERED}
         for group in ("managers", "workers"):
@@ -92,7 +80,7 @@ class ActionModule(ControllerAction):
             found["checkup"],
             found["status"],
             time.time(),
-            args["data_port"] or DATA_PORT,
+            args["data_port"],
             {name: result["logins"] for name, result in found["logins"].items()},
             # keepalived marks a /128 address as deprecated, so host_info does not list it.
             [cidr.partition("/")[0] for cidr in args["shared"] if not cidr.endswith("/128")],
@@ -123,8 +111,7 @@ class ActionModule(ControllerAction):
         text = json.dumps(report, indent=1) + "\n"
         if args["report"] and (problem := reports.write(args["report"], text)):
             return printing.refuse(self, [*lines, problem])
-        # Callers of the deprecated form expect the findings in the result, and no failure.
-        fails = paths["fail"] if paths else not (hostvars.used or args["data_port"] is None)
+        fails = paths["fail"] if paths else True
         if (errors := report["counts"]["error"]) and fails:
             there = f", and in {args['report']}" if args["report"] else ""
             printing.say(self._display, node_loss.lines(losses))

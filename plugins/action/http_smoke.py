@@ -16,7 +16,6 @@ from ..plugin_utils.edge import wait as edge_wait
 from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.output.printing import UNPRINTED, machine, told
 from ..plugin_utils.probe import filtered_ports
-from ..plugin_utils.runtime import deprecated
 
 PAUSE = 2.0  # seconds between two scans while a port is closed from inside too
 LEAST_SECONDS = 5  # for the requests, however long the ports took to open
@@ -34,7 +33,6 @@ class ActionModule(ActionBase):
         # A form may contain a password, which must stay out of the host's journal.
         task_vars = {**(task_vars or {}), "ansible_no_target_syslog": True}
         _validation, args = self.validate_argument_spec(argument_spec=smoke.SPEC)
-        deprecated.options(self, "request_timeout")
         if args["edge"]:
             edge_wait.wait(task_vars)
         if args["asked_from"] == "controller":

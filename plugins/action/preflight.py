@@ -35,7 +35,7 @@ from ..module_utils.model.ports import DATA_PORT
 from ..module_utils.postgres.checks import check_members, check_relabelling
 from ..module_utils.preflight import servers
 from ..module_utils.preflight.edge import check_edge_nodes, check_led, check_shared_address
-from ..module_utils.preflight.nodes import MEMORY_MIN, Wanted, check_nodes
+from ..module_utils.preflight.nodes import Wanted, check_nodes
 from ..module_utils.preflight.stacks import check_together
 from ..module_utils.preflight.variables import (
     check_services,
@@ -52,9 +52,7 @@ from ..module_utils.stackfile.conversion import mistakes
 from ..module_utils.stackfile.definition import inventory_variable
 from ..module_utils.stackfile.routes import EDGE
 from ..plugin_utils.output import printing
-from ..plugin_utils.preflight import options as preflight_options
 from ..plugin_utils.preflight.skip_checks import is_return, skip_checks
-from ..plugin_utils.runtime import deprecated
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.runtime.vocabulary import (
     known_variables,
@@ -119,7 +117,6 @@ SPEC: dict[str, Any] = {
     "ignore": {"type": "list", "elements": "str", "default": []},
     "force": {"type": "bool", "default": False},
     "fail": {"type": "bool", "default": True},
-    **preflight_options.SPEC,
 }
 
 
@@ -129,8 +126,7 @@ class ActionModule(ControllerAction):
     spec = SPEC
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        deprecated.options(self, *preflight_options.SPEC)
-        hosts = self._hosts(args, deprecated.with_host_info(task_vars, args["info_variable"]))
+        hosts = self._hosts(args, task_vars)
         findings = [
             error(entry["where"], entry["problem"], entry["remedy"], "inventory-variables")
             for entry in args["conditions"]
@@ -174,10 +170,9 @@ class ActionModule(ControllerAction):
             findings += check_together(stacks, hosts, args["pins"])
         else:
             ports, stack = args["published_ports"], args["stack"]
-            memory = MEMORY_MIN if args["memory_min_mb"] is None else args["memory_min_mb"] * 2**20
             given = _inputs(hosts, proxies.VARIABLES, task_vars["hostvars"]) if ports else {}
             same = {key: args[key] for key in ("pins", "address_pool", "subnet_size", "guest")}
-            wanted = Wanted(stack, document, ports, given, memory_min=memory, **same)
+            wanted = Wanted(stack, document, ports, given, **same)
             findings += check_nodes(hosts, wanted)
             findings += check_members(stack, hosts) if args["postgres"] else []
             # site.yml applies the labels whichever stack it releases.
@@ -228,8 +223,6 @@ class ActionModule(ControllerAction):
             for service in document.services.values()
             for preference in service.preferences
         )
-        if args["spread_by_zone"] is not None:
-            spread = args["spread_by_zone"]
         inputs, roles = role_variables()
         typed = typed_inputs()
         stacks = stack_names(args["stack_folders"]) | {args["stack"]} - {""}
@@ -237,8 +230,7 @@ class ActionModule(ControllerAction):
         stacks |= listed
         has_edge = EDGE in {*listed, args["stack"]}
         words = [name for name, word in vocabulary()[0].items() if not word.scoped]
-        words += [*args["known_variables"], *args["words"]]
-        values = {n: self._templar.template(task_vars[n]) for n in args["words"] if n in task_vars}
+        words += args["known_variables"]
         known = known_variables(words, inputs, stacks)
         # Inventories often have their own variables that begin with a common name.
         owners = {name for name in stacks if name in listed or not bundled.describe(name).marker}
@@ -278,7 +270,6 @@ class ActionModule(ControllerAction):
             *named(
                 "inventory-variables",
                 check_texts({n: task_vars[n] for n in VARIABLES.values() if task_vars.get(n)}),
-                preflight_options.check(args, values, known),
                 check_variables(hosts, known, prefixes),
                 check_values(_inputs(hosts, typed, hostvars), typed),
             ),

@@ -27,8 +27,6 @@ class ActionModule(ActionBase):
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
-        if "path" in self._task.args:  # deprecated; the module does that on the task's host
-            return printing.told(self, self._execute_module(task_vars=task_vars), task_vars)
         needed = ["local_dir", "credentials_dir", "stack", "keys"]
         _validation, args = self.validate_argument_spec(
             argument_spec=SPEC,
@@ -38,7 +36,6 @@ class ActionModule(ActionBase):
                 ("state", "unpacked", [*needed, "archives"]),
                 ("state", "read", [*needed, "archives"]),
             ],
-            required_by={"key_file": "path", "leave_out": "path"},
         )
         try:
             if args["state"] == "sealed":

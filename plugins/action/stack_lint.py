@@ -21,7 +21,6 @@ from ..module_utils.stackfile import compose
 from ..module_utils.stackfile.compose_values import ComposeError
 from ..plugin_utils.output import lint_report, printing
 from ..plugin_utils.preflight.skip_checks import skip_checks
-from ..plugin_utils.runtime import deprecated
 from ..plugin_utils.stackfile.selection import listed_stacks
 
 
@@ -38,11 +37,9 @@ class ActionModule(printing.Speaking):
             return result
         if problem := lint_report.publish(self._display, given, planned, result):
             return printing.refuse(self, problem)
-        result["findings"] = deprecated.with_old_keys(result["findings"])
         if result["errors"] and boolean(given.get("fail", True), strict=False):
             # Return only what Ansible itself prints; the rest has been printed already.
-            refusal = printing.refuse(self, result["errors"], warnings=result.get("warnings", []))
-            return {**result, **refusal} if deprecated.tolerates_failure(self) else refusal
+            return printing.refuse(self, result["errors"], warnings=result.get("warnings", []))
         if planned:
             printing.say(self._display, [f"Error: {text}" for text in result["errors"]])
         return result

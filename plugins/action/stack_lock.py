@@ -19,11 +19,10 @@ from ansible.errors import AnsibleActionFail
 from ..module_utils.engine import envelope, lock
 from ..module_utils.records import history
 from ..module_utils.records.stored import read_records
-from ..plugin_utils import _compat
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.output import printing
 from ..plugin_utils.release.run_locks import OwnedAction, RunLocks
-from ..plugin_utils.runtime import deprecated, node_cache
+from ..plugin_utils.runtime import node_cache
 from ..plugin_utils.runtime.outliving import run_module
 
 # The range of seconds between attempts. It is random so that two waiting runs stop colliding.
@@ -84,7 +83,7 @@ class ActionModule(OwnedAction):
             what = "cluster" if name == lock.CLUSTER else f"stack {args['stack']}"
             if time.monotonic() >= deadline:
                 text = lock.refusal(what, result["others"], waited)
-                return printing.refuse(self, text, **self._holder(result["others"][0]))
+                return printing.refuse(self, text)
             if not announced:
                 held = "; ".join(map(lock.held_by, result["others"]))
                 self._display.display(f"waiting up to {args['wait']} s: {held}")
@@ -93,12 +92,7 @@ class ActionModule(OwnedAction):
         if result["held"]:
             self._hold(args, name, task_vars)
         worked = announced or bool(result.get("recovered"))
-        return {**result, "waited": waited, "others_worked": worked, "holder": None}
-
-    def _holder(self, other: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the deprecated results of a rejection, only where the play can read them."""
-        read = deprecated.tolerates_failure(self) or _compat.is_rescued(self._task)
-        return {"held": False, "holder": other["holder"], "id": other["id"]} if read else {}
+        return {**result, "waited": waited, "others_worked": worked}
 
     def _try(self, args: dict[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Try to take the lock, replacing locks of runs that have ended on this controller."""

@@ -19,7 +19,6 @@ from ..module_utils.hosts import updates
 from ..module_utils.model.node_names import KnownHost
 from ..module_utils.postgres import report as postgres
 from ..plugin_utils.output import printing, reports
-from ..plugin_utils.runtime import deprecated
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.stackfile.selection import listed_names
 
@@ -28,7 +27,6 @@ SPEC: dict[str, Any] = {
     "releases": {"type": "str"},
     "template": {"type": "path"},
     "page": {"type": "path"},
-    "status_variable": {"type": "str"},
 }
 
 
@@ -39,9 +37,9 @@ class ActionModule(ControllerAction):
     constraints: ClassVar = {"required_by": {"page": "template"}}
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        deprecated.options(self, "status_variable")
-        variable = args["status_variable"] or status.REGISTERED
-        statuses = {name: task_vars["hostvars"][name].get(variable) for name in args["managers"]}
+        statuses = {
+            name: task_vars["hostvars"][name].get(status.REGISTERED) for name in args["managers"]
+        }
         found = status.first_answer(statuses)
         if not found:
             reasons = "; ".join(
@@ -83,7 +81,7 @@ class ActionModule(ControllerAction):
             lines += ["", f"As an HTML page: {args['page']}"]
         # The page changes no host, so the task is never `changed`.
         printed = printing.say(self._display, lines)
-        return {**printed, "view": view, "table": deprecated.value(table, "table of status_report")}
+        return {**printed, "view": view}
 
 
 def _known_hosts(task_vars: Mapping[str, Any], statuses: Mapping[str, Any]) -> Iterator[KnownHost]:

@@ -22,16 +22,7 @@ options:
     description: RV(monsterstack.swarm.image_info#module:images); the last answer counts.
     type: list
     elements: dict
-  found:
-    description:
-      - RV(monsterstack.swarm.image_info#module:by_name) before the builds, in place of O(answers).
-      - Deprecated. Use O(answers).
-    type: dict
-  pushed:
-    description:
-      - The same after the builds. It may follow O(found) as a positional argument.
-      - Deprecated. Use O(answers).
-    type: dict
+    required: true
 """
 
 RETURN = r"""
@@ -40,21 +31,10 @@ _value:
   type: dict
 """
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.images import resolution as images
-from ..plugin_utils.runtime import deprecated
-
-
-def image_references(
-    wanted: Iterable[Mapping[str, Any]], answers: Any = (), pushed: Any = None, found: Any = None
-) -> dict[str, str]:
-    by_name = [one for one in (found, answers, pushed) if isinstance(one, Mapping)]
-    if by_name:
-        deprecated.notice("Passing by_name to image_references")
-        answers = [entry for one in by_name for entry in one.values()]
-    return images.image_references(wanted, answers)
+from ..module_utils.images.resolution import image_references
 
 
 class FilterModule:

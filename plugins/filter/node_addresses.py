@@ -31,11 +31,6 @@ options:
     type: str
     choices: [swarm, controller, nodes]
     default: swarm
-  info_variable:
-    description:
-      - Name of the variable with the result of P(monsterstack.swarm.host_info#module).
-      - Deprecated. Register that result as C(survey_host).
-    type: str
 """
 
 RETURN = r"""
@@ -48,16 +43,8 @@ from collections.abc import Callable
 from typing import Any
 
 from ..module_utils.model import hosts
-from ..plugin_utils.runtime import deprecated
-
-
-def node_addresses(
-    hostvars: Any, *given: Any, info_variable: str | None = None, **named: Any
-) -> Any:
-    found = deprecated.for_filter("node_addresses", hostvars, info_variable)
-    return hosts.node_addresses(found, *given, **named)
 
 
 class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"node_addresses": node_addresses}
+        return {"node_addresses": hosts.node_addresses}

@@ -31,11 +31,6 @@ options:
     type: list
     elements: dict
     default: []
-  info_variable:
-    description:
-      - Name of the variable with the result of P(monsterstack.swarm.host_info#module).
-      - Deprecated. Register that result as C(survey_host).
-    type: str
 """
 
 RETURN = r"""
@@ -49,14 +44,8 @@ from collections.abc import Callable
 from typing import Any
 
 from ..module_utils.model import hosts
-from ..plugin_utils.runtime import deprecated
-
-
-def node_specs(hostvars: Any, *given: Any, info_variable: str | None = None, **named: Any) -> Any:
-    found = deprecated.for_filter("node_specs", hostvars, info_variable)
-    return hosts.node_specs(found, *given, **named)
 
 
 class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"node_specs": node_specs}
+        return {"node_specs": hosts.node_specs}

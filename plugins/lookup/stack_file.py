@@ -18,7 +18,7 @@ description:
   - A stack needs none. For one without, a file of the collection is given, which says nothing.
   - The file must have the dictionary C(stack_definition) and nothing else. What stands in it is
     judged too.
-  - Its earlier name C(stack.yml) is still read, with a warning, unless the file has C(services).
+  - A definition in C(stack.yml) is rejected, so that no stack is deployed without its settings.
 options:
   _terms:
     description: The name of the stack where C(stack) is not set.
@@ -50,7 +50,6 @@ from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.lookup import LookupBase
-from ansible.utils.display import Display
 
 from ..module_utils.preflight.command_line import check_typed_words
 from ..module_utils.preflight.definition_keys import check_definition
@@ -105,25 +104,21 @@ class LookupModule(LookupBase):
 
     def _file(self, folder: Path) -> str:
         """Validate a stack's definition, and return its path."""
-        files = (folder / FILE, folder / FORMER_FILE)
-        for file in files:
-            if str(file) in _validated and _validated[str(file)] == _state(file):
-                return str(file)
-        file = self._choose(*files)
+        file = folder / FILE
+        if str(file) in _validated and _validated[str(file)] == _state(file):
+            return str(file)
+        file = self._choose(file, folder / FORMER_FILE)
         if str(file) in _validated and _validated[str(file)] == _state(file):
             return str(file)
         state = _state(file)
         findings = as_typed.check_definition(str(file), nodes_of(file))
         if findings := check_definition(str(file), self._read(file)) + findings:
             raise AnsibleOptionsError("\n".join(str(finding) for finding in findings))
-        if file.name == FORMER_FILE:
-            text = f"{file} is called {FILE} from now on: rename it."
-            Display().warning(f"{text} Docker's own stack files are often called {FORMER_FILE}.")
         _validated[str(file)] = state
         return str(file)
 
     def _choose(self, file: Path, former: Path) -> Path:
-        """Choose definition.yml or its former name, unless that is a Docker stack file."""
+        """Return definition.yml or its stand-in. Reject a definition under another name."""
         if _state(file) and not _state(former):
             return file
         if not _state(file) and (other := _misnamed(file)):
@@ -151,7 +146,7 @@ class LookupModule(LookupBase):
         if docker:
             return file if _state(file) else NO_DEFINITION
         if not _state(file):
-            return former
+            raise AnsibleOptionsError(f"{former} would not be read. Rename it to {FILE}.")
         raise AnsibleOptionsError(
             f"{file.parent} has {FILE} and {FORMER_FILE}, which is its earlier name, and only one "
             f"can apply. Move what is still right into {FILE} and delete {FORMER_FILE}."

@@ -168,12 +168,6 @@ options:
     description: Whether everything was read. Filled in by the action plugin.
     type: bool
     default: false
-  wait:
-    description:
-      - With O(state=stopped), wait until O(probe.duration) is over instead of ending the probe.
-      - Deprecated. Use O(state=completed).
-    type: bool
-    default: false
 attributes:
   check_mode:
     support: full

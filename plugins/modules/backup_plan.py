@@ -19,7 +19,6 @@ extends_documentation_fragment:
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
-  - monsterstack.swarm.deprecated
   - monsterstack.swarm.backup_keys
 options:
   managers:
@@ -81,24 +80,6 @@ options:
     type: list
     elements: dict
     default: []
-  not_kept:
-    description:
-      - Names of volumes that nobody asked to keep, for a notice.
-      - Deprecated. With O(stack) the plan finds them itself.
-    type: list
-    elements: str
-    default: []
-  manifest:
-    description:
-      - The manifest of one archive to restore. The results are those of O(archives).
-      - Deprecated. Use O(archives).
-    type: dict
-  archive:
-    description:
-      - The name of the archive of O(manifest), for messages and volume labels.
-      - Deprecated. Use O(archives).
-    type: str
-    default: the archive
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

@@ -18,7 +18,6 @@ extends_documentation_fragment:
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
-  - monsterstack.swarm.deprecated
 options:
   managers:
     description: Hosts that are to be managers. Default is the group C(managers).
@@ -96,12 +95,6 @@ options:
         swarm in their roles. Empty for all that the plan does not leave out.
     type: list
     elements: str
-  fail:
-    description:
-      - Fail when there are errors. With V(false) they are only returned.
-      - Deprecated. Use a C(rescue).
-    type: bool
-    default: true
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

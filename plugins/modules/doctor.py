@@ -14,13 +14,11 @@ description:
     C(swarm_checkup) (or C(__node_checkup)) and C(__swarm_status).
   - What follows from another finding is left out.
   - Runs on the controller and contacts no host. Prints the findings, and fails if one is an error.
-  - A call in a deprecated form never fails because of its findings.
 extends_documentation_fragment:
   - monsterstack.swarm.internal
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
-  - monsterstack.swarm.deprecated
 options:
   managers:
     description: Hosts of the inventory that are managers.
@@ -34,8 +32,9 @@ options:
     required: true
   data_port:
     description:
-      - UDP port of the overlay networks. Leaving it out is deprecated, and means Swarm's default.
+      - UDP port of the overlay networks.
     type: int
+    required: true
   shared:
     description: Addresses that move among the nodes, with or without the length of their network.
     type: list
@@ -64,16 +63,6 @@ options:
         description: Whether an error fails the task.
         type: bool
         default: true
-  checkup_variable:
-    description:
-      - Name of the variable with the result of M(monsterstack.swarm.node_checkup).
-      - Deprecated. Register that result as C(swarm_checkup).
-    type: str
-  status_variable:
-    description:
-      - Name of the variable with the result of M(monsterstack.swarm.swarm_info).
-      - Deprecated. Register that result as C(__swarm_status).
-    type: str
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

@@ -99,11 +99,6 @@ options:
     description: Seconds for all checks of one address together, with all attempts.
     type: int
     default: 60
-  request_timeout:
-    description:
-      - Seconds for one request, instead of 5.
-      - Deprecated.
-    type: int
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

@@ -75,16 +75,6 @@ options:
       - Seconds after which the module ends. Registries that have not answered count as unreachable.
       - Without it each image may take half a minute.
     type: int
-  docker_config:
-    description:
-      - Directory of the C(config.json) with the logins, instead of C(~/.docker).
-      - Deprecated. Use O(logins).
-    type: path
-  timeout:
-    description:
-      - How many seconds a registry may take, instead of 30.
-      - Deprecated. Use O(within).
-    type: int
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -156,17 +146,12 @@ images:
       description: Whether both tags exist with one digest. Null without a source hash.
       returned: always
       type: bool
-by_name:
-  description: Deprecated. RV(images) by image name; of several tags of one name, the last.
-  returned: always
-  type: dict
 """
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.images.lookup import TIMEOUT, Registries, image_of
-from ..module_utils.model.deprecation import DEPRECATED
 
 
 def main() -> None:
@@ -196,21 +181,19 @@ def main() -> None:
             },
             "list_tags": {"type": "bool", "default": False},
             "within": {"type": "int"},
-            "docker_config": {"type": "path", **DEPRECATED},
-            "timeout": {"type": "int", **DEPRECATED},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,
     )
-    params, timeout = module.params, module.params["timeout"] or TIMEOUT
+    params = module.params
     images = [*params["images"], *map(image_of, params["references"])]
     try:
-        engine = Engine(params["docker_host"], timeout=timeout, within=params["within"])
-        registries = Registries(module, engine, params["logins"], params["docker_config"], timeout)
+        engine = Engine(params["docker_host"], timeout=TIMEOUT, within=params["within"])
+        registries = Registries(module, engine, params["logins"])
         found = registries.look_up(images, params["list_tags"])
     except (EngineError, ValueError) as error:
         module.fail_json(msg=str(error))
-    module.exit_json(changed=False, images=found, by_name={one["name"]: one for one in found})
+    module.exit_json(changed=False, images=found)
 
 
 if __name__ == "__main__":

@@ -21,7 +21,6 @@ extends_documentation_fragment:
   - monsterstack.swarm.attributes
   - monsterstack.swarm.attributes.reads
   - monsterstack.swarm.attributes.controller
-  - monsterstack.swarm.deprecated
 options:
   stage:
     description: What to check.
@@ -185,49 +184,6 @@ options:
     description: Fail when there are errors. Without it they are only returned.
     type: bool
     default: true
-  memory_min_mb:
-    description:
-      - How many MiB a host must have, instead of 400.
-      - Deprecated.
-    type: int
-  spread_by_zone:
-    description:
-      - Whether every host that does work needs a zone. By default O(compose) decides.
-      - Deprecated.
-    type: bool
-  tags:
-    description:
-      - Image tags to check, by the name of the variable that they came from.
-      - Deprecated. M(monsterstack.swarm.stack_inputs) checks them.
-    type: dict
-    default: {}
-  words:
-    description:
-      - Extra variables to check, each with its C(kind) (text, bool, number or whole), for numbers
-        C(least) and C(most), for texts C(one_of). A misspelt extra variable is rejected too.
-      - Deprecated. M(monsterstack.swarm.command_line) checks them.
-    type: dict
-    default: {}
-  overrides:
-    description:
-      - Dictionaries that override a stack's defaults. A key that the defaults lack is rejected.
-      - Deprecated. M(monsterstack.swarm.stack_inputs) checks them.
-    type: list
-    elements: dict
-    default: []
-    suboptions:
-      name:
-        description: Name of the variable.
-        type: str
-        required: true
-      given:
-        description: What the inventory says.
-        type: raw
-        required: true
-      defaults:
-        description: What it lies over.
-        type: dict
-        required: true
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

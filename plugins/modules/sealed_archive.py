@@ -88,26 +88,6 @@ options:
       - Needed for V(opened) and V(unpacked).
     type: list
     elements: str
-  path:
-    description:
-      - One encrypted file on the task's host, in the format of earlier versions. O(state=sealed)
-        makes it of O(folder) and O(manifest). O(state=opened) unpacks it into O(folder), and
-        overwrites no file.
-      - It needs only O(key_file) and O(folder). O(keep) then counts all files beside it that have
-        its suffix, by name.
-      - Deprecated. Use O(local_dir), O(archives) and O(keys).
-    type: path
-  key_file:
-    description:
-      - The file with the key for O(path). O(state=sealed) makes it if it is missing.
-      - Deprecated. Use O(keys).
-    type: path
-  leave_out:
-    description:
-      - Names of files of O(folder) that do not go into O(path).
-      - Deprecated.
-    type: list
-    elements: str
 attributes:
   check_mode:
     support: full
@@ -139,52 +119,4 @@ lines:
   returned: when something was said
   type: list
   elements: str
-manifest:
-  description: Deprecated. What was given when the file was made.
-  returned: with O(path)
-  type: dict
-files:
-  description: Deprecated. Bytes and SHA-256 by path in the folder.
-  returned: with O(path)
-  type: dict
-bytes:
-  description: Deprecated. Size of the encrypted file.
-  returned: with O(path)
-  type: int
-removed:
-  description: Deprecated. Older files that were removed.
-  returned: with O(path)
-  type: list
-  elements: str
-key_made:
-  description: Deprecated. Whether this call made the key.
-  returned: with O(path)
-  type: bool
 """
-
-import tarfile
-
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.backup import age, archive, single_archive
-
-
-def main() -> None:
-    """Handle only the deprecated option `path`; the action plugin does everything else."""
-    module = AnsibleModule(
-        argument_spec=archive.SPEC,
-        required_by={"path": "key_file"},
-        mutually_exclusive=[("path", "keys"), ("path", "archives"), ("path", "local_dir")],
-        supports_check_mode=True,
-    )
-    if not module.params["path"] or module.params["state"] == "unpacked":
-        module.fail_json(msg="path needs a file name, and state=sealed or state=opened.")
-    try:
-        result = single_archive.run(module.params, module.check_mode)
-    except (archive.ArchiveError, age.SealedError, OSError, tarfile.TarError, ValueError) as error:
-        module.fail_json(msg=f"{error}.")
-    module.exit_json(changed=True, **result)
-
-
-if __name__ == "__main__":
-    main()

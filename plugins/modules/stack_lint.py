@@ -113,8 +113,6 @@ options:
   to_come:
     description:
       - Full names of secrets, configs and networks that are made before the deployment.
-      - The alias is deprecated.
-    aliases: [secrets_to_come]
     type: list
     elements: str
     default: []
@@ -132,7 +130,7 @@ options:
     description:
       - File on the controller that the findings are written to, as JSON, also when there are none.
       - Its keys are C(when), C(stack), C(compared_with) (C(cluster) or C(inventory)), C(counts) by
-        severity, and C(findings) as RV(findings) without its deprecated keys.
+        severity, and C(findings) as RV(findings).
       - Prints RV(summary) too.
     type: path
   fail:
@@ -200,14 +198,6 @@ findings:
       type: str
     remedy:
       description: What to do.
-      returned: always
-      type: str
-    level:
-      description: Deprecated. The same as RV(findings[].severity).
-      returned: always
-      type: str
-    problem:
-      description: Deprecated. The same as RV(findings[].what).
       returned: always
       type: str
 """

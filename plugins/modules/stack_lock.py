@@ -70,11 +70,6 @@ options:
   envelope_key:
     description: Keeps the engine's responses out of logs. Filled in by the action plugin.
     type: str
-  stale_after:
-    description:
-      - Seconds after which an older version's lock, which has no lease, counts as forgotten.
-      - Deprecated. A lease ends by itself, and is never taken over while it is renewed.
-    type: int
 attributes:
   check_mode:
     support: full
@@ -136,14 +131,6 @@ names:
   returned: when O(state=renewed)
   type: list
   elements: str
-holder:
-  description: Deprecated. The owner of the first lock in the way, or null. Use RV(others).
-  returned: when O(state=taken) succeeds, or the play handles its failure
-  type: dict
-id:
-  description: Deprecated. ID of the first lock in the way.
-  returned: when O(state=taken) is rejected and the play handles that
-  type: str
 """
 
 import time
@@ -154,7 +141,6 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import envelope, lock
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
-from ..module_utils.model.deprecation import DEPRECATED
 from ..module_utils.preflight.stack_requests import records_filter
 
 # Seconds between two checks of a lock that may be renewed.
@@ -230,7 +216,7 @@ def find_conflicts(
     """Return the conflicting locks as (those still held, the stale ones to remove)."""
     others = lock.in_the_way(lock.find_all(engine), stack, owner)
     judged = [one for one in others if one.id in replaced(module)]
-    maybe = [one for one in others if one not in judged and end_of(module, one) < time.time()]
+    maybe = [one for one in others if one not in judged and one.end < time.time()]
     old = [one for one in maybe if one.lease is None]
     leased = [one for one in maybe if one.lease is not None]
     # If another holder is alive anyway, watching for renewals is pointless.
@@ -238,12 +224,6 @@ def find_conflicts(
         leased = []
     over = [*judged, *old, *not_renewed(engine, leased, watch)]
     return [one for one in others if one not in over], over
-
-
-def end_of(module: AnsibleModule, held: lock.Lock) -> float:
-    """Return a lock's expiry time, honouring the deprecated option stale_after."""
-    seconds = module.params.get("stale_after")
-    return held.renewed + seconds if seconds and held.lease is None else held.end
 
 
 def not_renewed(engine: Engine, locks: Sequence[lock.Lock], seconds: float) -> list[lock.Lock]:
@@ -338,7 +318,6 @@ def main() -> None:
             "owner": {"type": "dict"},
             "replace": {"type": "list", "elements": "str", "default": []},
             "envelope_key": {"type": "str", "no_log": True},
-            "stale_after": {"type": "int", **DEPRECATED},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,

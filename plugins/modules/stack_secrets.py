@@ -57,12 +57,6 @@ options:
     type: list
     elements: str
     default: []
-  kind:
-    description:
-      - Work on one kind only. With V(config), O(secrets) holds the texts of configs.
-      - Deprecated. Use O(configs).
-    type: str
-    choices: [secret, config]
 attributes:
   check_mode:
     support: full
@@ -95,7 +89,6 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.model.deprecation import DEPRECATED
 from ..module_utils.release import cleanup, staging
 from ..module_utils.stackfile import objects
 
@@ -109,19 +102,13 @@ class QuietModule(AnsibleModule):
         """Writes nothing."""
 
 
-def kinds(module: AnsibleModule) -> dict[str, str]:
-    """Return the kinds to work on, each with the option that has its values."""
-    only = module.params.get("kind")
-    return {only: "secrets"} if only else {kind: f"{kind}s" for kind in KINDS}
-
-
 def create(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     """Create the missing secrets and configs."""
     stack = module.params["stack"]
     names: dict[str, str] = {}
     created: list[str] = []
-    for kind, option in kinds(module).items():
-        values = module.params[option]
+    for kind in KINDS:
+        values = module.params[f"{kind}s"]
         if not values:
             continue
         try:
@@ -139,7 +126,7 @@ def create(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
 def prune(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     """Remove the secrets and configs that are no longer needed."""
     stack, keep = module.params["stack"], module.params["keep"]
-    removed = cleanup.prune(engine, stack, kinds(module), keep, module.check_mode)
+    removed = cleanup.prune(engine, stack, KINDS, keep, module.check_mode)
     return {"changed": bool(removed), "removed": removed}
 
 
@@ -153,10 +140,8 @@ def main() -> None:
             "key": {"type": "str", "no_log": True},
             "adopted": {"type": "dict", "default": {}, "no_log": False},
             "keep": {"type": "list", "elements": "str", "default": [], "no_log": False},
-            "kind": {"type": "str", "choices": list(KINDS), **DEPRECATED},
             **ENGINE_OPTIONS,
         },
-        mutually_exclusive=[("kind", "configs")],
         required_if=[("state", "present", ["key"])],
         supports_check_mode=True,
     )

@@ -102,28 +102,6 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-  settle:
-    description:
-      - Seconds that tasks must have run if no update monitors them, instead of 3. Tasks without a
-        health check still need 10.
-      - Deprecated.
-    type: float
-  interval:
-    description:
-      - Seconds between two snapshots, instead of 1 or less.
-      - Deprecated.
-    type: float
-  max_failures:
-    description:
-      - How many failed tasks in one slot are enough to give up, instead of 5.
-      - Deprecated. See O(patience).
-    type: int
-  log_lines:
-    description:
-      - How many lines of a failed task's log to return, instead of 20. Set V(0) for a service
-        that prints secrets.
-      - Deprecated.
-    type: int
 attributes:
   check_mode:
     support: full
@@ -301,12 +279,11 @@ from ..module_utils.engine import commands
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.model.codec import decode, encode
-from ..module_utils.model.deprecation import DEPRECATED
 from ..module_utils.model.text import as_lines, headline
 from ..module_utils.rollout import events, time_limits
 from ..module_utils.rollout.ended import JOURNAL, pull_error
 from ..module_utils.rollout.route_result import RouteResult
-from ..module_utils.rollout.task_logs import LOG_LINES, CrashLogs, Log, read_crash_log, read_log
+from ..module_utils.rollout.task_logs import CrashLogs, Log, read_crash_log, read_log
 from ..module_utils.rollout.verdict import Result, Snapshot, Verdict, Watch, next_pause
 
 JOB_LOG_LINES = 200  # a job's service is removed afterwards, and its log with it
@@ -325,7 +302,6 @@ def start_watch(module: AnsibleModule) -> Watch:
         wanted=params["services"],
         started=time.time(),
         patience=params["patience"],
-        **{name: params[name] for name in ("settle", "max_failures") if params[name] is not None},
     )
 
 
@@ -394,7 +370,7 @@ def wait_for_verdicts(
         pause = next_pause(results.values(), time.time())
         if module.params["logs"] and time.time() - watch.started < SHORT_JOB_SECONDS:
             pause = min(pause, JOB_PAUSE)
-        time.sleep(module.params["interval"] or pause)
+        time.sleep(pause)
 
 
 def with_pull_error(result: Result) -> Result:
@@ -441,10 +417,6 @@ def main() -> None:
             },
             "settled": {"type": "dict"},
             "lock_owner": {"type": "dict"},
-            "settle": {"type": "float", **DEPRECATED},
-            "interval": {"type": "float", **DEPRECATED},
-            "max_failures": {"type": "int", **DEPRECATED},
-            "log_lines": {"type": "int", **DEPRECATED},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,
@@ -452,8 +424,7 @@ def main() -> None:
     started, watch = time.monotonic(), start_watch(module)
     try:
         engine = Engine(module.params["docker_host"])
-        log_lines = module.params["log_lines"]
-        crash_logs = CrashLogs(engine, LOG_LINES if log_lines is None else log_lines)
+        crash_logs = CrashLogs(engine)
         with ExitStack() as exits:
             routes = start_route_watch(module, engine, exits)
             results, snapshot = wait_for_verdicts(module, engine, watch, crash_logs, routes)

@@ -35,11 +35,6 @@ options:
   page:
     description: File on the controller that the page is written to.
     type: path
-  status_variable:
-    description:
-      - Name of the variable with the result of M(monsterstack.swarm.swarm_info).
-      - Deprecated. Register that result as C(__swarm_status).
-    type: str
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -54,8 +49,4 @@ view:
   description: What the page shows, as data. C(drift) is that of M(monsterstack.swarm.swarm_info).
   returned: without O(releases)
   type: dict
-table:
-  description: Deprecated. The table as one text. Use RV(lines).
-  returned: without O(releases)
-  type: str
 """

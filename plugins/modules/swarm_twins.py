@@ -25,12 +25,6 @@ options:
         knows of a node that is listed as unknown whether it is down.
     type: int
     default: 120
-  hostnames:
-    description:
-      - Only nodes with these host names, instead of all.
-      - Deprecated.
-    type: list
-    elements: str
 attributes:
   check_mode:
     support: full
@@ -57,7 +51,6 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.specs import update
 from ..module_utils.engine.waiting import attempts
-from ..module_utils.model.deprecation import DEPRECATED
 from ..module_utils.model.node_names import node_name
 from ..module_utils.model.nodes import Heir, heirs, undecided
 
@@ -94,10 +87,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
         nodes = engine.get("/nodes")
         if not undecided(nodes):
             break
-    only = module.params.get("hostnames")
-    found = [
-        candidate for candidate in heirs(nodes) if only is None or node_name(candidate.node) in only
-    ]
+    found = heirs(nodes)
     removed: list[dict[str, Any]] = []
     before, after = {}, {}
     for heir in found:
@@ -126,7 +116,6 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "timeout": {"type": "int", "default": 120},
-            "hostnames": {"type": "list", "elements": "str", **DEPRECATED},
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,

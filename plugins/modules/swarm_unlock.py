@@ -21,8 +21,6 @@ options:
   keys:
     description:
       - Keys as C(docker swarm unlock-key) shows them. The first that the manager accepts is taken.
-      - The alias is deprecated.
-    aliases: [key]
     type: list
     elements: str
     required: true
@@ -70,7 +68,6 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.waiting import attempts
 from ..module_utils.hosts import unit
-from ..module_utils.model.deprecation import old_name
 from ..module_utils.model.ports import GOSSIP_PORT
 
 
@@ -152,7 +149,6 @@ def main() -> None:
                 "elements": "str",
                 "required": True,
                 "no_log": True,
-                **old_name("key"),
             },
             "timeout": {"type": "int", "default": 120},
             "restarts": {"type": "int", "default": 0},

@@ -21,7 +21,6 @@ from typing import IO, Any
 
 from ..credential.plan import CLUSTER_FILE, HOSTS_FILE
 from ..engine.private_files import private
-from ..model.deprecation import DEPRECATED
 from . import age, archive_plan, sealed
 
 MANIFEST = "manifest.json"
@@ -54,9 +53,6 @@ SPEC: dict[str, Any] = {
     "archives": {"type": "list", "elements": "str"},
     "members": {"type": "list", "elements": "str"},
     "keys": KEYS,
-    "path": {"type": "path", **DEPRECATED},
-    "key_file": {"type": "path", "no_log": False, **DEPRECATED},
-    "leave_out": {"type": "list", "elements": "str", **DEPRECATED},
 }
 
 

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The format before age: restore.yml reads it, and only single_archive.py still writes it.
+"""The format before age: restore.yml reads it, and only tests still write it.
 
 The first line says what it is, 16 random bytes follow, then AES-256-GCM pieces of 1 MiB. Each has
 its number and whether it is the last one in its nonce, as in the STREAM construction (Hoang,

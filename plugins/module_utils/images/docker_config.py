@@ -32,14 +32,14 @@ def ask_helper(module: AnsibleModule, program: str, registry: str) -> Mapping[st
     return known if isinstance(known, dict) else None
 
 
-def config_path(folder: str | None = None) -> Path:
-    """Return the path of Docker's config.json in `folder`, or else in ~/.docker."""
-    return Path(folder or "~/.docker", "config.json").expanduser()
+def config_path() -> Path:
+    """Return the path of Docker's config.json."""
+    return Path("~/.docker/config.json").expanduser()
 
 
-def read_config(module: AnsibleModule, folder: str | None = None) -> dict[str, Any]:
+def read_config(module: AnsibleModule) -> dict[str, Any]:
     """The config.json of the user who runs the module, empty when there is none."""
-    path = config_path(folder)
+    path = config_path()
     try:
         config = json.loads(path.read_text(encoding="utf-8"))
     except FileNotFoundError:

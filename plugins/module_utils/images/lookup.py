@@ -97,24 +97,22 @@ def image_of(text: str) -> dict[str, str]:
 
 
 class Registries:
-    """Uses `logins`, {address, username, password}, before those in the `folder`'s config.json."""
+    """Uses `logins`, {address, username, password}, before those in Docker's config.json."""
 
     def __init__(
         self,
         module: AnsibleModule,
         engine: Engine,
         logins: Iterable[Mapping[str, str]],
-        folder: str | None = None,
-        timeout: float = TIMEOUT,
     ) -> None:
-        self.engine, self._module, self._folder, self._timeout = engine, module, folder, timeout
+        self.engine, self._module = engine, module
         self._logins: dict[str, dict[str, str] | None] = {
             login["address"]: for_engine(login) for login in logins
         }
 
     @cached_property
     def _config(self) -> dict[str, Any]:
-        return read_config(self._module, self._folder)
+        return read_config(self._module)
 
     def stored(self, registry: str) -> dict[str, str] | None:
         return references.login_for(registry, self._config, partial(ask_helper, self._module))
@@ -155,7 +153,7 @@ class Registries:
             "message": message,
             "source_hash": source,
             "source_digest": source_digest,
-            "tags": list_tags(name, login, self._timeout) if is_listed else None,
+            "tags": list_tags(name, login, TIMEOUT) if is_listed else None,
             "current": bool(digest and digest == source_digest) if source else None,
         }
 

@@ -13,7 +13,6 @@ from dataclasses import replace
 from typing import Any
 
 from ..model.check_names import skipped
-from ..model.deprecation import old_name
 from ..model.findings import Finding, Level
 from ..model.hosts import InventoryHost, inventory_host
 from ..model.lint_rules import RULES, excused, is_guess, raised
@@ -68,7 +67,7 @@ SPEC: dict[str, Any] = {
     "ignore": {"type": "dict", "default": {}},
     "client_warnings": {"type": "list", "elements": "str", "default": []},
     "remarks": {"type": "list", "elements": "dict", "default": []},
-    "to_come": {"type": "list", "elements": "str", "default": [], **old_name("secrets_to_come")},
+    "to_come": {"type": "list", "elements": "str", "default": []},
     "replaced": {"type": "list", "elements": "str", "default": []},
     "ssh_ports": {"type": "list", "elements": "int", "default": []},
     "inventory": {"type": "bool", "default": False},

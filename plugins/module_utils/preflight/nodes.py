@@ -34,7 +34,6 @@ class Wanted:
     pins: Mapping[str, Sequence[str]] = field(default_factory=dict)
     address_pool: Sequence[str] = ()
     subnet_size: int = 24
-    memory_min: int = MEMORY_MIN
     guest: bool = False
 
 
@@ -43,7 +42,7 @@ def check_nodes(hosts: Sequence[InventoryHost], wanted: Wanted) -> list[Finding]
     stack, document, ports = wanted.stack, wanted.compose, wanted.node_ports
     if wanted.guest:
         hosts = [replace(host, labels={}, availability=None) for host in hosts]
-    findings = check_hosts(hosts, document, stack, ports, wanted.memory_min)
+    findings = check_hosts(hosts, document, stack, ports, MEMORY_MIN)
     findings += servers.check_rules(hosts)
     if ports:
         findings += proxies.check_proxies(hosts, wanted.proxy_variables, ports[0])

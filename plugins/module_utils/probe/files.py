@@ -73,7 +73,6 @@ SPEC: dict[str, Any] = {
     "max_failures": {"type": "int", "default": 0},
     "fail_on_loss": {"type": "bool", "default": False},
     "print_report": {"type": "bool", "default": False},
-    "wait": {"type": "bool", "default": False},
     "place": {"type": "path"},
     "offset": {"type": "int", "default": 0},
     "end": {"type": "bool", "default": False},

@@ -44,7 +44,6 @@ SPEC: dict[str, Any] = {
     },
     "edge": {"type": "dict", "options": OPTIONS},
     "timeout": {"type": "int", "default": 60},
-    "request_timeout": {"type": "int"},
 }
 # The remedy for a controller that reaches the nodes by SSH, but not their published ports.
 FROM_A_MANAGER = (
@@ -158,7 +157,7 @@ def _check_node(node: str, ways: Ways, params: Mapping[str, Any]) -> list[dict[s
         attempts = 0
         while True:
             attempts += 1
-            problem = run_check(node, ways, check, params.get("request_timeout") or REQUEST_TIMEOUT)
+            problem = run_check(node, ways, check, REQUEST_TIMEOUT)
             if problem is None or time.monotonic() + PAUSE > deadline:
                 break
             time.sleep(PAUSE)

@@ -154,7 +154,6 @@ class ReleaseRequest:
     canary_seconds: float = 0.0
     timeout: int = 0
     locked: bool = False
-    login: bool = False
     lint: bool = False  # lint even if nothing changes
     built: list[str] = field(default_factory=list)  # references that a release would build
     ssh_ports: list[int] = field(default_factory=list)

@@ -77,7 +77,6 @@ class Prepare:
     prepares: bool  # prepare.yml has work
     staged: list[str]  # the parts that the planning call stages
     postponed: list[str]  # the parts that prepare.yml stages; the last step brings FILES
-    logs_in: bool
     data: dict[str, Any]  # the options of _stack_data
     leftovers: dict[str, Any]  # obstacles without running tasks, or in the way of a step
     steps: list[dict[str, Any]]  # jobs.Step, with the keys that _Phases.step adds
@@ -209,7 +208,6 @@ class _Phases:
         # A step that fails must bring the removed services back.
         for step in steps if early else ():
             step["changed"] = sorted({*step["changed"], *early["services"]})
-        logs_in = self.deploys and self.request.login
         config, last = self.request.config, self.request.state.last or RecordId()
         # rolling_update.yml without a tag creates missing databases, even if no service changes.
         is_update = self.request.purpose is Purpose.RELEASE and not config.defer
@@ -220,7 +218,7 @@ class _Phases:
         if inspect.lints or "before" in self.hooks:
             staged = []
         else:
-            staged = parts[:1] if steps or data or leftovers or logs_in or databases else parts
+            staged = parts[:1] if steps or data or leftovers or databases else parts
         workers = replaced_tasks.restarted(self.comparison) if self.deploys else []
         return Prepare(
             workers=workers,
@@ -230,7 +228,6 @@ class _Phases:
             or databases,
             staged=staged,
             postponed=[part for part in parts[len(staged) :] if not (steps and part == FILES)],
-            logs_in=logs_in,
             data=data,
             leftovers=leftovers,
             steps=steps,

@@ -1,3 +1,3 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Run inside Ansible: base classes, variables, tags, forks and deprecated names."""
+"""Run inside Ansible: base classes, variables, tags and forks."""

@@ -135,10 +135,6 @@ stack_lint_rules: {}
 # The registries whose images need a login, which services get to pull with; `*`: all.
 stack_registries: ["*"]
 
-# Deprecated: log in at the registry of `monsterstack.swarm.registry`, with that role's variables,
-# before something is deployed. Include that role's login.yml before this role instead.
-stack_login: false
-
 # How many releases are remembered (beyond it the current one and the one that a rollback leads to),
 # and who makes this one.
 stack_releases_kept: 10

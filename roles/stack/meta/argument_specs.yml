@@ -213,12 +213,6 @@ argument_specs:
         elements: str
         default: ["*"]
         description: Registries whose login is passed to the services for pulling; C(*) for all.
-      stack_login:
-        type: bool
-        default: false
-        description:
-          - Log in at the registry of P(monsterstack.swarm.registry#role), with that role's variables, before something is deployed.
-          - Deprecated. Include C(login.yml) of that role before this one.
       stack_releases_kept:
         type: int
         default: 10

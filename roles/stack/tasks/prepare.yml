@@ -31,10 +31,6 @@
     step: objects
   when: "'objects' in stack_plan.work.prepare.postponed"
 
-- name: Prepare | Log in for the deprecated stack_login
-  ansible.builtin.include_tasks: login.yml
-  when: stack_plan.work.prepare.logs_in
-
 - name: Prepare | Pin volumes to their nodes, and create shared folders
   monsterstack.swarm._stack_data:
     labels: "{{ stack_plan.work.prepare.data.labels | default({}) }}"

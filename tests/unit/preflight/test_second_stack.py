@@ -148,6 +148,10 @@ MISNAMED = {
         {"stack.yml": "stack_definition:\n  before: [x\n  tag: '1'"},
         ["/shop/stack.yml, ", "Correct it."],
     ),
+    "the earlier name": (
+        {"stack.yml": "stack_definition: {tag: '1'}"},
+        ["/shop/stack.yml would not be read. Rename it to definition.yml."],
+    ),
     "another ending": (
         {"definition.yaml": "stack_definition: {tag: '1'}"},
         ["/shop/definition.yaml would not be read. Rename it to definition.yml if"],
@@ -195,10 +199,6 @@ def test_a_stack_file_of_dockers_is_not_read_as_a_definition(tmp_path: Path) -> 
 
 # Each row: the files beside compose.yml.j2 (an empty text removes one), and what a run prints once.
 NAMES: dict[str, tuple[dict[str, str], list[str]]] = {
-    "the earlier name": (
-        {"stack.yml": "stack_definition: {tag: '1'}"},
-        ["/shop/stack.yml is called definition.yml from now on: rename it."],
-    ),
     "a stack file whose services are commented out": (
         {
             "definition.yml": "stack_definition: {settings: {web: {replicas: 2}}}",

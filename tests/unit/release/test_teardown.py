@@ -16,10 +16,10 @@ import yaml
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
 from ansible_collections.monsterstack.swarm.plugins.modules import stack_absent
-from tests.unit.runtime import test_deprecated
+from tests.unit import mock_engine as fixtures
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 
-mock_engine, run_tasks = test_deprecated.engine, test_deprecated.play
+mock_engine, run_tasks = fixtures.engine, fixtures.play
 
 
 class Listed:

@@ -4,11 +4,11 @@ import json
 import sys
 import time
 
+from tests.unit import mock_engine
 from tests.unit.playing import ansible_playbook
 from tests.unit.rollout.test_verdict import NODES, NOW, service, task
-from tests.unit.runtime import test_deprecated
 
-engine = test_deprecated.engine
+engine = mock_engine.engine
 
 
 def test_the_log_is_printed_once_while_waiting_and_is_safe_to_print(engine, tmp_path):
