@@ -19,7 +19,7 @@ def shop(site):
     site.succeed("init", ".")
     yield site
     site.restore()
-    site.succeed("deploy", "--force")
+    site.succeed("deploy", "--skip-checks", "data-left-behind,data-abandoned")
     remove_volumes(site.node, f"{STACK}_dir-uploads", f"{STACK}_dir-media")
 
 

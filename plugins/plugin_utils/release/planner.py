@@ -188,10 +188,11 @@ def _comparison_options(
         current = request.state.current
         number = current.number if current and config.values_only else config.recorded
         recorded = comparison.read(engine, {"stack": stack, "release": number, **today})
-        document = recorded["redeployable"]
-        if config.values_only:
-            document = values_only.applied(document, compose.load(text), config.values_only)
-        text = file_head(stack) + compose.dump(document)
+        body = recorded["redeployable_text"]
+        if places := config.values_only:
+            document = values_only.applied(recorded["redeployable"], compose.load(text), places)
+            body = compose.dump(document)
+        text = file_head(stack) + body
         lines = recorded.get("newer_images", [])
         # Jobs are no part of a recorded release, unless they were services then.
         jobs = [name for name in jobs if name in recorded["services"]]

@@ -142,7 +142,7 @@ FAILED = {**GOOD, "verdict": "failed"}
 BAD_JOB = {"stack_verdict": [({"logs": True}, {**FAILED, "failed": True}), ({}, GOOD)]}
 BAD_RELEASE = {"stack_verdict": [({"fail": False}, FAILED), ({}, GOOD)]}
 SOME = {"_database_writes": [({}, {"writes": "some"})]}
-HANDED_OVER = {"stopped": True, "copied": "17:a"}
+HANDED_OVER = {"stopped": True, "image": "a:1", "copied": "17:a"}
 COPIES = "stop page stop copy handover"
 RUNS_OF_A_MOVE = {
     "a good move": ({}, {}, 0, f"{COPIES} reopen page-off"),
@@ -212,7 +212,7 @@ def test_a_run_returns_only_to_current_data(tmp_path, name):
     answers = {f"{OURS}.{name}": rows for name, rows in (answers | faults).items()}
     answers["community.docker.docker_swarm_service_info"] = [({}, {"exists": False})]
     answers["community.docker.docker_swarm_service"] = [({}, {"changed": True})]
-    running = {name: {"stopped": bool(old)} for name in ("db", "web", "worker")}
+    running = {name: {"stopped": bool(old), "image": "a:1"} for name in ("db", "web", "worker")}
     running |= {"db": old, "postgres-proxy": {"replaced": {"db": "main"}}} if old else {}
     done = released(
         tmp_path,

@@ -268,11 +268,15 @@ def test_postgres_cannot_be_removed_while_a_stack_uses_it(stack, stacks, errors)
     assert len(checks.check_removal(stack, stacks)) == errors
 
 
-@pytest.mark.parametrize("force", [False, True])
-def test_dropping_a_database_in_use_needs_force(tmp_path, requests, monkeypatch, force):
+@pytest.mark.parametrize(
+    ("word", "drops"), [("", False), ("force=true", False), ("skip_checks=database-in-use", True)]
+)
+def test_dropping_a_database_in_use_needs_the_checks_name(
+    tmp_path, requests, monkeypatch, word, drops
+):
     monkeypatch.setattr(recordings, "info", partial(recordings.info, stacks=deployed("shop")))
-    done = release(tmp_path, "postgres.yml", "-e", f"do=drop on_database=shop_main force={force}")
-    assert (done.code, requests.exists()) == (0 if force else 2, force), done.output
+    done = release(tmp_path, "postgres.yml", "-e", f"do=drop on_database=shop_main {word}")
+    assert (done.code, requests.exists()) == (0 if drops else 2, drops), done.output
     assert "shop_web" in done.output
 
 
