@@ -27,7 +27,7 @@ def test_a_plain_stack_releases_its_edits_without_a_tag_and_without_its_dotenv(m
 def test_a_failed_build_shows_no_value_of_dotenv_and_git_sees_no_output(make_site):
     token = "made-up-token-4f9a2c71"
     site = make_site(defaults.PlainSite)
-    site.write(".env", f"NPM_TOKEN={token}\n")
+    site.write(f"stacks/{site.stack}/.env", f"NPM_TOKEN={token}\n")
     document = site.document()
     document["services"]["web"]["build"]["args"]["NPM_TOKEN"] = "${NPM_TOKEN}"
     site.write_document(document)
