@@ -11,6 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ...module_utils.model.findings import Finding, error, warning
+from ...module_utils.stackfile import definition_data
 from ...module_utils.stackfile.compose import Volume
 from . import mounts as application_mounts
 from .kinds import is_database
@@ -19,7 +20,7 @@ from .sources import Sources
 from .uses import Mounted, Use, Used
 
 # `init` writes this file beside definition.yml.
-OVERRIDE = "compose.server.yml"
+OVERRIDE = definition_data.OVERRIDE
 CERTAIN, GUESS = "mount-data", "mount-dropped"
 _OWN_FOLDERS = ("inventory", "credentials", "backups", "artifacts", "stacks", "collections")
 
