@@ -51,7 +51,7 @@
   loop_control: {label: "{{ item.node }}"}
   delegate_to: "{{ stack_plan.request.config.nodes[item.node] }}"
 
-- name: Prepare | Remove what a failed release left in the way
+- name: Prepare | Remove what is in the way of new services
   monsterstack.swarm._stack_obstacles:
     stack: "{{ stack_plan.work.stack }}"
     obstacles: "{{ stack_plan.work.prepare.leftovers }}"
