@@ -29,7 +29,7 @@ def play(tmp_path, playbook, files):
         (shop / name).write_text(text)
     plan = {**PLAN, "plan": {"web": {"action": "changed"}}, "registries": []}
     answers = {
-        f"{OURS}.host_info": [({}, info("m1", exposed=[], files={}, job_timer=True))],
+        f"{OURS}.host_info": [({}, info("m1", exposed=[], files={}))],
         f"{OURS}.cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
         f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}.stack_lock": [({}, RUNNING)],
@@ -49,7 +49,8 @@ def play(tmp_path, playbook, files):
         },
     }
     words = ["-e", f"stacks_dir={shop.parent} stack=shop"]
-    hosts = {"m1": {"ansible_host": "127.0.0.1"}}
+    # The stand-in has no systemd for the timer of the repair.
+    hosts = {"m1": {"ansible_host": "127.0.0.1", "swarm_repair_endpoints": False}}
     return Stage(tmp_path / "stage", answers).play(playbook, *words, hosts=hosts)
 
 
