@@ -90,6 +90,7 @@ def test_a_terminal_offers_to_keep_the_files_or_to_mark_them(make_site):
     site.commit("Edit the page")
     code, output = in_terminal(site.folder, ["deploy"], ["k"], 200)
     assert (code, "repeat this command" in output) == (2, True), output
+    assert "not kept yet" not in output, output
     assert len(site.document()["volumes"]) == 2, output
     time.sleep(5)
     site.upload("/app/thumbnails/a.txt", "small")

@@ -46,7 +46,9 @@ def run(
     """
     if values is not None:
         variables["other_variables"] = [*(values.get("other_variables") or ()), *own]
-    options = [word for word in sys.argv[1:] if word not in _compat.cli_option("args")]
+    # A further run may start another one, and its own arguments begin with the word `playbook`.
+    words = sys.argv[2:] if sys.argv[1:2] == ["playbook"] else sys.argv[1:]
+    options = [word for word in words if word not in _compat.cli_option("args")]
     command = [sys.executable, "-P", "-m", "ansible", "playbook", f"monsterstack.swarm.{playbook}"]
     settings = {"ANSIBLE_STDOUT_CALLBACK": "monsterstack.swarm.concise", "PYTHONUNBUFFERED": "1"}
     with subprocess.Popen(
