@@ -85,8 +85,9 @@ def test_a_constraint_that_no_inventory_node_meets_is_an_error(
     assert done.code == (0 if forced else 2), done.output
     assert "service web: no node that takes tasks meets node.labels.disk == ssd" in done.output
     report = json.loads((tmp_path / "new/found.json").read_text())
-    assert report["counts"]["error"] == 1
-    assert report["findings"][0]["rule"] == "place-none"
+    assert report["counts"]["error"] == (0 if forced else 1)
+    first = report["findings"][0]
+    assert (first["rule"], first["severity"]) == ("place-none", "warning" if forced else "error")
 
 
 PLAIN = """

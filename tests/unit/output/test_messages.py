@@ -147,7 +147,7 @@ def test_each_message_is_printed_once_as_lines(
     tmp_path: Path, callback: str, modules: list[str]
 ) -> None:
     """Whatever Ansible prints of a failed task itself repeats none of it."""
-    plays = [speaking(list(REFUSALS), modules), {"import_playbook": "monsterstack.swarm.survey"}]
+    plays = [speaking(list(REFUSALS), modules), {"import_playbook": "monsterstack.swarm.preflight"}]
     (tmp_path / "said.yml").write_text(json.dumps(plays))
     done = play(tmp_path, callback, "said.yml")
     assert done.returncode == 2, done.stdout
@@ -189,7 +189,7 @@ def test_a_rescue_block_can_read_the_findings_of_a_rejection(tmp_path: Path) -> 
 
 @pytest.mark.extended
 def test_a_rejection_is_in_the_json_output_and_on_stderr(tmp_path: Path) -> None:
-    done = play(tmp_path, "json", "monsterstack.swarm.survey")
+    done = play(tmp_path, "json", "monsterstack.swarm.preflight")
     assert done.returncode == 2, done.stderr
     results = [
         result
