@@ -265,7 +265,7 @@ def test_the_lint_repeats_inits_external_network_and_dotenv_warnings(tmp_path):
 def test_the_lint_repeats_inits_warnings_until_they_are_ignored(tmp_path):
     folder = shutil.copytree(CASES / "warnings-vanish", tmp_path / "shop")
     file = folder / "compose.yml"  # a known signing key would be an error
-    file.write_text(file.read_text().replace("SECRET_KEY", "MAIL_PASSWORD"))
+    file.write_text(file.read_text().replace("SECRET_KEY", "POSTGRES_PASSWORD"))
 
     def warnings(*words):
         done = command(folder, *words)
