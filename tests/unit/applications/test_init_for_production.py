@@ -141,12 +141,11 @@ MOUNTS = [
 ]
 
 
-@needs_compose
 @pytest.mark.parametrize(("body", "mount", "expected"), MOUNTS)
 def test_only_a_mount_that_cannot_work_is_replaced(tmp_path, body, mount, expected):
     one = {**body, "volumes": [mount]}
     site = Site(tmp_path, {"compose.yml": compose(["db"], web=WEB, a=one, b=one)})
-    services = site.by_compose()["services"]
+    services = site.services()
     found = ["{source}:{target}".format(**m) for name in "ab" for m in services[name]["volumes"]]
     assert (found, site.warnings()) == ([expected] * 2, [])
 
