@@ -147,7 +147,9 @@ def test_only_a_mount_that_cannot_work_is_replaced(tmp_path, body, mount, expect
     site = Site(tmp_path, {"compose.yml": compose(["db"], web=WEB, a=one, b=one)})
     services = site.services()
     found = ["{source}:{target}".format(**m) for name in "ab" for m in services[name]["volumes"]]
-    assert (found, site.warnings()) == ([expected] * 2, [])
+    # A release adds a volume for the image's VOLUME, and names it after the service.
+    given = [entry for entry in found if not entry.startswith(("a-", "b-"))]
+    assert (given, site.warnings()) == ([expected] * 2, [])
 
 
 OPTIONS = ["--entrypoints.web.address=:80", "--pilot.token=${TOKEN}"]
