@@ -56,7 +56,7 @@ def test_a_first_release_with_500_fails_and_a_later_one_with_400_is_rolled_back(
     site = make_site(defaults.InitSite)
     site.set_up()
     release_status(site, 500)
-    quickly = ("-e", "stack_patience=15")
+    quickly = ("--stack-patience", "15")
     for _attempt in range(2):
         run = site.run("deploy", *quickly)
         assert (run.code, released(run)["verdict"]) == (2, "failed"), run.output
@@ -79,6 +79,7 @@ def test_a_compose_worker_is_started_again_and_a_script_is_not(make_site):
     for name in ("worker", "mailer"):
         end(site, name)
     until(lambda: states(site, "worker")[0] == "running", 30, "Swarm's restart")
+    # The project that owns the cluster has installed the timer, so a kept lab needs its release.
     until(lambda: states(site, "mailer")[0] == "running", 90, "the timer's restart")
     assert states(site, "buckets") == ["complete"]
 
