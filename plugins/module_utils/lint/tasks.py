@@ -147,7 +147,7 @@ def check_health(service: Service, swarm: Swarm) -> Iterator[Finding]:
 def check_restart(service: Service) -> Iterator[Finding]:
     restart = service.restart
     if service.may_end:
-        text = 'with restart: "no", a task that ends with exit code 0 is never replaced'
+        text = 'with restart: "no", Swarm does not replace a task that ends with exit code 0'
         remedy = "That is right for work that ends. A server needs restart: always."
         yield service_finding("restart-none", service, text, remedy)
     elif restart.condition == "none":

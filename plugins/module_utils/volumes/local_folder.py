@@ -35,7 +35,10 @@ def tracked_files(folder: Path) -> list[str]:
     names: list[str] = []
     with suppress(OSError):
         command = ["git", "-C", str(folder), "ls-files", "-z", "--recurse-submodules"]
-        listed = subprocess.run(command, input=b"", capture_output=True, check=False).stdout
+        # The controller runs this too, where there is no module with a run_command.
+        listed = subprocess.run(  # pylint: disable=ansible-bad-function
+            command, input=b"", capture_output=True, check=False
+        ).stdout
         names = [name for name in os.fsdecode(listed).split("\0") if name]
     names = [name for name in names if os.path.lexists(folder / name)]
     return [] if set(names) <= set(PLACEHOLDERS) else names
