@@ -64,3 +64,9 @@ def monsterstack(folder, *words, version=PROJECT, env=()):
         log.write(f"[exit code {done.returncode}, {seconds} s]\n\n")
     results = [json.loads(file.read_text()) for file in folder.glob("artifacts/*/result.json")]
     return Run(done.returncode, done.stdout, seconds, results[0] if results else {})
+
+
+def warnings_in(output):
+    """Return a run's warnings, without the true one that the lab's names are in no DNS."""
+    lines = (line for line in output.splitlines() if "warning" in line.lower())
+    return [line for line in lines if "is not in DNS yet" not in line]

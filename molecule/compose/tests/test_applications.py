@@ -11,7 +11,7 @@ import pytest
 
 from tests.machines import life
 from tests.machines.cluster import cluster, open_ports, until
-from tests.machines.command import monsterstack
+from tests.machines.command import monsterstack, warnings_in
 from tests.machines.compose_project import APPLICATIONS, SOURCES, Project
 
 pytestmark = pytest.mark.machines
@@ -108,8 +108,7 @@ def test_three_releases_pass_without_a_warning(projects, name):
     project = projects[name]
     for edition in ("edition-3", "edition-4", "edition-1"):
         project.edit(edition)
-        output = project.run("deploy")
-        assert "warning" not in output.lower(), output
+        assert not warnings_in(project.run("deploy"))
         project.store()
     project.assert_intact()
 

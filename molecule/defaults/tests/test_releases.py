@@ -5,6 +5,7 @@ import uuid
 import pytest
 
 from tests.machines import defaults, growth, notes
+from tests.machines.command import warnings_in
 
 pytestmark = pytest.mark.machines
 
@@ -19,7 +20,7 @@ def test_an_ordinary_site_is_released_and_rolled_back_without_a_warning(site):
     assert site.change_nothing("deploy").changed == 0
     runs.append(site.succeed("rollback"))
     assert site.page() == "one"
-    assert not [run.output for run in runs if "warning" in run.output.lower()]
+    assert not [line for run in runs for line in warnings_in(run.output)]
 
 
 class Django(defaults.InitSite):
@@ -32,8 +33,8 @@ class Django(defaults.InitSite):
 
     def create(self):
         growth.Repository.create(self)
-        settings = 'import os\nSECRET_KEY = os.environ["SECRET_KEY"]\n'
-        notes.start_project(self, settings + 'DATABASES["default"]["NAME"] = "/data/db.sqlite3"\n')
+        notes.start_project(self, 'import os\nSECRET_KEY = os.environ["SECRET_KEY"]\n')
+        self.edit(notes.SETTINGS, "BASE_DIR / 'db.sqlite3'", "'/data/db.sqlite3'")
         self.add_services(web={"volumes": [".:/app", "data:/data"], "env_file": ".env"})
 
 
@@ -44,7 +45,7 @@ def test_django_with_collectstatic_is_released_three_times_without_a_warning(mak
         site.write("page.txt", text)
         site.commit("Edit the page")
         run = site.succeed("deploy")
-        assert "warning" not in run.output.lower(), run.output
+        assert not warnings_in(run.output)
         assert site.browser().request("/") == text
         site.browser().post("/notes/", text=text)
     assert site.get("/notes/") == {"notes": ["one", "two", "three"]}
