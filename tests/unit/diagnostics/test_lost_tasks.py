@@ -16,7 +16,7 @@ from ansible_collections.monsterstack.swarm.plugins.modules import swarm_info
 
 def look(state: str, desired: str, counted: int) -> dict[str, Any]:
     """A database whose only task Docker calls running, on a node in this state."""
-    spec = {"Name": "shop_db", "Mode": {"Replicated": {"Replicas": 1}}}
+    spec = {"Name": "shop_db", "Mode": {"Replicated": {"Replicas": 1}}, "TaskTemplate": {}}
     counts = {"RunningTasks": counted, "DesiredTasks": 1}
     node = {"Spec": {"Role": "worker", "Availability": "active"}, "Description": {"Hostname": "w1"}}
     task = {"ServiceID": "s", "NodeID": "n", "DesiredState": desired}

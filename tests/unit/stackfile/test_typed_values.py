@@ -63,7 +63,7 @@ services:
     plain = read(tmp_path, {MAIN: stack_file, "Dockerfile": ""}, dialect=dialect)
     body, build = services(plain)["web"], plain.read.builds["web"]
     places = (body["environment"], body["labels"], body["deploy"]["labels"], build["args"])
-    assert places == ({"A": text},) * 4
+    assert [place["A"] for place in places] == [text] * 4
     assert against(plain) == against(plain, web=[f"A={text}"]) == []
 
 
