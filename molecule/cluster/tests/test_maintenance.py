@@ -96,13 +96,15 @@ def test_dockers_data_move_to_another_disk(tmp_path, undo):
     (tmp_path / "move.yml").write_text(tasks)
     undo(
         node.run,
-        "test -L /var/lib/docker || exit 0; systemctl stop docker.socket docker;"
-        " rm /var/lib/docker && mv -T /srv/docker /var/lib/docker && systemctl start docker",
+        "systemctl stop docker.socket docker containerd; for name in docker containerd; do"
+        " test -L /var/lib/$name && rm /var/lib/$name && mv -T /srv/$name /var/lib/$name; done;"
+        " systemctl start containerd docker",
     )
     words = (f"do={tmp_path / 'move.yml'}", f"node={node.name}", "rebalance=false")
     run = shop.succeed(MAINTENANCE, *words)
     assert run.lost == 0, run.output
     assert node.run("docker info --format '{{.DockerRootDir}}'").strip() == "/srv/docker"
+    assert node.run("realpath /var/lib/containerd").strip() == "/srv/containerd"
     shop.wait_until_served(data)
     before = shop.engine_starts()
     shop.succeed("site.yml")

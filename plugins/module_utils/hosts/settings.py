@@ -15,6 +15,7 @@ from .dockerd import DATA_ROOT
 # With user namespaces an engine keeps its data in a folder of its own below the usual one.
 _NAMESPACE = re.compile(r"/\d+\.\d+$")
 
+STORE_FEATURE = "containerd-snapshotter"
 LOG_DRIVER = "json-file"
 # An engine without its own log options gets these, so that logs do not fill the disk.
 LOG_OPTS = {"max-size": "10m", "max-file": "3"}
@@ -58,7 +59,11 @@ def engine_settings(
             settings[key] = list(dict.fromkeys([*ours, *(settings.get(key) or [])]))
     if mtu and mtu != engine_mtu(settings):
         settings |= _with_mtu(settings, mtu, flags)
+    features = settings.get("features") or {}
     settings |= config
+    if STORE_FEATURE in features and isinstance(config.get("features"), Mapping):
+        # With the other image store, the engine would hide its images and containers.
+        settings["features"] = {STORE_FEATURE: features[STORE_FEATURE], **config["features"]}
     return {key: value for key, value in settings.items() if value is not None}
 
 

@@ -16,7 +16,7 @@ from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
-from ..engine import commands
+from ..engine import commands, image_store
 from ..engine.client import Engine
 from ..model.references import familiar, parse_reference
 from .supply_order import BuildError
@@ -26,7 +26,7 @@ NEWEST = 3  # images of each name whose layers are offered
 
 def known_layers(engine: Engine, names: Collection[str]) -> list[list[str]]:
     """Return the layers of the engine's newest images with these names. Raises EngineError."""
-    listed = sorted(engine.get("/images/json"), key=lambda image: -image["Created"])
+    listed = sorted(image_store.list_images(engine), key=lambda image: -image["Created"])
     ids = set()
     for name in map(familiar, names):
         ids |= set([image["Id"] for image in listed if name in _names(image)][:NEWEST])

@@ -23,6 +23,7 @@ from .docker_config import ask_helper, read_config
 # CERTIFICATES is the folder in which the engine keeps the registries' CAs.
 TIMEOUT = 30  # seconds that a registry may take
 CERTIFICATES = Path("/etc/docker/certs.d")
+OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 
 
 def list_tags(
@@ -90,6 +91,19 @@ def platforms_of(answer: Mapping[str, Any]) -> list[str]:
     return sorted(name for name in named if not {"None", "unknown", ""} & set(name.split("/")))
 
 
+def local_platforms(engine: Engine, name: str, answer: Api) -> list[str]:
+    """Return the platform of a single OCI manifest from the engine's copy, if it has one.
+
+    The engine reads platforms only from lists and from Docker's manifests, and BuildKit writes
+    OCI manifests from 0.31 on. Raises EngineError.
+    """
+    if answer.get("Descriptor", {}).get("mediaType") != OCI_MANIFEST:
+        return []
+    image = engine.find(f"/images/{name}@{digest_of(answer)}/json") or {}
+    platform = {"os": image.get("Os"), "architecture": image.get("Architecture")}
+    return platforms_of({"Platforms": [platform]})
+
+
 def image_of(text: str) -> dict[str, str]:
     """Return a reference as an image for `Registries.look_up`."""
     name, tag, digest = references.parse_reference(text)
@@ -147,7 +161,7 @@ class Registries:
             "ref": str(references.Reference(name, tag, digest)) if digest else None,
             "by_digest": bool(image.get("digest")),
             "exists": digest is not None,
-            "platforms": platforms_of(answer),
+            "platforms": platforms_of(answer) or local_platforms(self.engine, name, answer),
             "digest": digest,
             "error": error,
             "message": message,

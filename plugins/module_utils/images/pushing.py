@@ -24,7 +24,7 @@ PUSH_SECONDS = 86400
 MANIFEST_TYPES = (
     "application/vnd.docker.distribution.manifest.v2+json",
     "application/vnd.docker.distribution.manifest.list.v2+json",
-    "application/vnd.oci.image.manifest.v1+json",
+    lookup.OCI_MANIFEST,
     "application/vnd.oci.image.index.v1+json",
 )
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterable, Sequence
 
-from ..engine import host
+from ..engine import host, image_store
 from ..engine.client import Engine, EngineError
 from ..model.references import parse_reference
 
@@ -59,7 +59,7 @@ def remove_managed(
     left: list[str] = []
     try:
         engine = Engine(docker_host)
-        there = host.managed_images(engine.get("/images/json"))
+        there = host.managed_images(image_store.list_images(engine))
         for image in images:
             if image in there:
                 names = in_order(image, own_names(image, there[image]))

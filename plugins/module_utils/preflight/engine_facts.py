@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..engine import commands, host, host_parsers
+from ..engine import commands, host, host_parsers, image_store
 from ..engine.client import Engine, EngineError
 from ..engine.waiting import attempts, wait_until
 from ..hosts import dockerd, node_certificate
@@ -102,7 +102,7 @@ def read_engine(module: AnsibleModule) -> dict[str, Any]:
         error=problem,
         api_version=client.api_version,
         min_api_version=client.min_api_version or None,
-        containerd=read("/etc/containerd/config.toml"),
+        containerd=read(image_store.CONTAINERD_CONFIG),
         settings_unread=_is_newer(DAEMON_JSON, PID_FILE),
         command_line=read(f"/proc/{(read(PID_FILE) or '').strip()}/cmdline") or "",
     )
@@ -127,7 +127,7 @@ def read_engine(module: AnsibleModule) -> dict[str, Any]:
     result["left_root"] = dockerd.DATA_ROOT if left else None
     if info and module.params["services"]:
         with suppress(EngineError):  # an engine may be busy pulling; pruning can wait
-            images = client.get("/images/json")
+            images = image_store.list_images(client)
             result["images"] = sorted(host.managed_images(images))
             result["sources"] = references.sources_of(images)
             if bases := references.sources_of(images, references.BASES):
