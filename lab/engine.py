@@ -1,13 +1,14 @@
-"""Which Docker Engine the lab's nodes run, if not the one of their image."""
+"""Which Docker Engine the lab's nodes run, if not the one of their image, and its image store."""
 
 from __future__ import annotations
 
+import json
 import os
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 from lab import recipes
-from lab.plan import Lab, LabError
+from lab.plan import Lab, LabError, Node
 
 VARIABLE = "MONSTERSTACK_LAB_ENGINE"
 DOCKER_CE = "docker-ce"
@@ -80,6 +81,18 @@ def binaries() -> Binaries | None:
             "folder 'docker' of Docker's static archive."
         )
     return Binaries(folder, names)
+
+
+def settings(node: Node) -> dict[str, str]:
+    """Return the daemon.json that selects a node's image store, by its path on the node.
+
+    The packaged engines use overlay2 by themselves, so such a node starts without the file.
+    """
+    is_containerd = node.image_store == "containerd"
+    if not is_containerd and not binaries():
+        return {}
+    features = {"containerd-snapshotter": is_containerd}
+    return {"etc/docker/daemon.json": json.dumps({"features": features}) + "\n"}
 
 
 def applied(lab: Lab) -> Lab:

@@ -18,6 +18,7 @@ _IN_MIRROR = re.compile(r"\{\{ *lab_mirror *\}\}/([a-z0-9][a-z0-9./_-]*:\w[\w.-]
 # An interface name has at most 15 characters (IFNAMSIZ): "lab-" and these.
 _LAB_NAME = re.compile(r"[a-z][a-z0-9-]{0,10}")
 _NODE_NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?")
+IMAGE_STORES = ("containerd", "overlay2")  # the first is the default, as in a new Docker 29
 _DISK = re.compile(r"([1-9][0-9]*)G")
 
 
@@ -35,6 +36,7 @@ class Node:
     disk: int = 8
     image: str = "engine"
     private: ipaddress.IPv4Address | None = None
+    image_store: str = IMAGE_STORES[0]
 
     @property
     def tap(self) -> str:
@@ -284,10 +286,14 @@ def _node(
         *others, last = sorted(SYSTEMS, reverse=True)
         there = f"{', '.join(others)} and {last}"
         faults.append(f"{source}: lab_image of {host} is '{image}', there are {there}.")
+    store = str(variables.get("lab_image_store", IMAGE_STORES[0]))
+    if store not in IMAGE_STORES:
+        there = " and ".join(IMAGE_STORES)
+        faults.append(f"{source}: lab_image_store of {host} is '{store}', there are {there}.")
     private = _private(host, variables.get("lab_private"), private_subnet, source, faults)
     if len(faults) > before or address is None or disk is None:
         return None
-    return Node(host, address, memory, int(disk[1]), image, private)
+    return Node(host, address, memory, int(disk[1]), image, private, store)
 
 
 @dataclass(frozen=True)

@@ -17,11 +17,11 @@ Files = dict[str, tuple[bytes, int]]  # content and mode, by path
 def own_files(lab: Lab, node: Node) -> Files:
     """Names and keys, this computer's name servers and proxies, and the choice of engine."""
     binaries = engine.binaries()
-    units = binaries.units() if binaries else {}
+    texts = engine.settings(node) | (binaries.units() if binaries else {})
     key = login.host_key(lab, node)
     variables = "".join(f"{name}={value}\n" for name, value in host.proxy_environment().items())
     return {
-        **{path: (text.encode(), 0o644) for path, text in units.items()},
+        **{path: (text.encode(), 0o644) for path, text in texts.items()},
         "etc/hostname": (f"{node.name}\n".encode(), 0o644),
         "etc/hosts": (f"127.0.0.1 localhost\n{node.address} {node.name}\n".encode(), 0o644),
         "etc/machine-id": (f"{uuid.uuid4().hex}\n".encode(), 0o444),

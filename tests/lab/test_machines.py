@@ -130,7 +130,7 @@ def test_a_copy_that_keeps_the_name_leaves_the_lab_alone(bench: Bench, tmp_path:
 
 
 def test_engine_where_there_is_one(bench: Bench) -> None:
-    assert bench("ssh", "m1", "sudo docker info -f '{{.Driver}}'").strip() == "overlay2"
+    assert bench("ssh", "m1", "sudo docker info -f '{{.Driver}}'").strip() == "overlayfs"
     assert bench("ssh", "w2", "command -v docker || echo none").strip() == "none"
 
 
@@ -309,7 +309,7 @@ def test_ready_kernel_in_a_lab_beside(
         loaded = Path("/proc", str(machines.running(other.lab)["m1"]), "maps").read_text()
         assert (str(build.whole_sets()) in loaded) == host.has_amx()
         assert other("ssh", "m1", "uname -r") != bench("ssh", "m1", "uname -r")
-        assert other("ssh", "m1", "sudo docker info -f '{{.Driver}}'").strip() == "overlay2"
+        assert other("ssh", "m1", "sudo docker info -f '{{.Driver}}'").strip() == "overlayfs"
         # Nothing new comes in from another lab.
         probe = f"timeout 3 bash -c '</dev/tcp/{bench.lab.node('m1').address}/22' && echo open"
         assert "open" not in other("ssh", "m1", f"{probe} 2>/dev/null; true")

@@ -76,6 +76,7 @@ def test_a_host_in_two_groups_is_one_machine() -> None:
         pytest.param({"w1__lab_memory": 100}, "256 to 65536 MB", id="memory-small"),
         pytest.param({"w1__lab_disk": "2G"}, "3G to 1000G", id="disk-small"),
         pytest.param({"w1__lab_disk": "8"}, "3G to 1000G", id="disk-no-unit"),
+        pytest.param({"w1__lab_image_store": "zfs"}, "containerd and overlay2", id="image store"),
         pytest.param({"w1__lab_image": "gold"}, "engine, dnf, debian12 and bare", id="image"),
         pytest.param({"lab_private_subnet": "ten"}, "like 10.66.0.0/24", id="private-subnet"),
         pytest.param({"lab_private_subnet": "198.18.0.0/16"}, "overlaps", id="private-overlap"),

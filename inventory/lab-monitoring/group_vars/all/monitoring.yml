@@ -15,3 +15,5 @@ map_env:
   DOMAIN: localhost
   SOCKET_IMAGE: "{{ lab_mirror }}/debian-haproxy:3.0"
   PYTHON_IMAGE: "{{ lab_mirror }}/debian-python:3.13"
+
+lab_image_store: overlay2  # Debian's cAdvisor sees no container in the containerd store

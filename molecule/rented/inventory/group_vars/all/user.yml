@@ -9,9 +9,6 @@ ansible_ssh_common_args: >-
 stacks: [monsterstack, edge]
 monsterstack_settings: {hostname: monsters.example.org}
 
-# What a new installation of Docker 29 has by default.
-docker_engine_config: {features: {containerd-snapshotter: true}}
-
 # The lab's repository in place of Docker's.
 docker_engine_repository_url: http://198.18.32.1:8080
 docker_engine_repository_fingerprint: "{{ lookup('ansible.builtin.file', '/run/monsterstack-lab/' ~ lab_name ~ '/repository/fingerprint') }}"
