@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
 from ..model.findings import Finding
@@ -21,6 +22,7 @@ from .service import DIFFERS, DROPPED, UNSUPPORTED, Draft, is_on, items, names_h
 HOST = "host-network"
 # Mail and DNS servers trust private addresses, which all clients have behind the routing mesh.
 TRUSTING_PORTS = (25, 53)
+_MAIL_AND_DNS = {*TRUSTING_PORTS, 465, 587}
 # By default docker0 and docker_gwbridge have these subnets on every node.
 _BRIDGES = ("172.17.", "172.18.")
 
@@ -86,6 +88,25 @@ def _port(entry: Any) -> Any:
         return {**port, "published": published} if published else port
     address = f"[{address}]" if ":" in address else address
     return f"{address}:{published}:{port.get('target')}/{port.get('protocol') or 'tcp'}"
+
+
+def bypass_mesh(draft: Draft, declared: Collection[int]) -> None:
+    """Publish the `declared` ports for mail and DNS in mode host, unless they name a mode."""
+    direct = _MAIL_AND_DNS.intersection(declared)
+    written = items(draft.body, "ports")
+    entries = [new for entry in written for new in _in_mode_host(entry, direct)]
+    if entries != list(written):
+        draft.body["ports"] = entries
+        text = "only its own node has its ports for mail or DNS, so that it sees its clients"
+        draft.report(DIFFERS, text, "Point clients to that node.")
+
+
+def _in_mode_host(entry: Any, targets: set[int]) -> list[Any]:
+    ports = list(compose.ports_of(entry, "ports"))
+    if "mode" in as_mapping(entry) or targets.isdisjoint(port.target for port in ports):
+        return [entry]
+    ports = [replace(port, mode="host") if port.target in targets else port for port in ports]
+    return [port.long_entry for port in ports]
 
 
 def report_ports(draft: Draft, drafts: Mapping[str, Draft], exposure: Exposure) -> None:

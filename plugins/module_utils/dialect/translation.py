@@ -161,6 +161,7 @@ class _Services:
         translate_keys(draft)
         networks.translate_mode(draft, draft.name in self.settings.routes)
         networks.translate_ports(draft)
+        networks.bypass_mesh(draft, declared_ports(self.settings.public_ports, draft.name) or ())
         lifecycle.allow_slow_start(draft)
         service, notes = draft.parsed(), draft.notes
         notes.is_job = (
@@ -181,7 +182,7 @@ class _Services:
             draft.name,
             str(draft.body.get("image") or ""),
             declared_ports(self.settings.public_ports, draft.name),
-            is_in_site=bool(self.settings.routes),
+            is_compose=True,
             routed=[self.settings.routes.get(draft.name, 0)],
         )
         networks.report_ports(draft, self.drafts, exposure)

@@ -59,6 +59,12 @@ class Port:
         return text.lstrip(":")
 
     @property
+    def long_entry(self) -> dict[str, Any]:
+        """The port in the long syntax, which has no address."""
+        published = {"published": self.published} if self.published else {}
+        return {"mode": self.mode, "target": self.target, **published, "protocol": self.protocol}
+
+    @property
     def is_bound(self) -> bool:
         return self.address not in ("", "0.0.0.0", "::")
 

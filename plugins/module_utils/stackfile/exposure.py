@@ -33,8 +33,6 @@ MQTT = (1883, 8883)
 _PRIVATE_PORTS = (1433, 3306, 5432, 6379, 9200, 11211, 27017, 5672, 15672, 9229, 9230)
 # A web server's dashboard, a storage's console and FastCGI have no login, or are not for clients.
 _ADMIN_PORTS = (("traefik", 8080), ("caddy", 2019), ("minio", 9001), ("php", 9000))
-# SSH, mail, DNS, MQTT and TLS cannot go through a route, and have logins of their own.
-_FOR_CLIENTS = (22, 2222, 25, 465, 587, 110, 143, 993, 995, 53, 443, 8443, *MQTT)
 
 
 class Reason(Enum):
@@ -44,7 +42,7 @@ class Reason(Enum):
     GUARDED = "it bypasses the access rules of its route"
     ROUTED = "its route serves it with HTTPS"
     INTERNAL = "it belongs to a database, an admin console or a debugger"
-    BESIDE_SITE = "it has no route, and so no HTTPS"
+    COMPOSE = "a Compose file's ports are closed unless definition.yml opens them"
     UNLISTED = "`public_ports` does not list it for its service"
 
 
@@ -52,14 +50,14 @@ class Reason(Enum):
 class Exposure:
     """What decides about one service's ports. The collections have ports of its containers.
 
-    `declared` is its entry under `public_ports`, if it has one. A service `is_in_site` if its stack
-    is a Compose application with a route. The routes of `bypassed` have `edge_only: false`.
+    `declared` is its entry under `public_ports`, if it has one. With `is_compose`, its stack has
+    `dialect: compose`. The routes of `bypassed` have `edge_only: false`.
     """
 
     name: str
     image: str
     declared: Collection[int] | None = None
-    is_in_site: bool = False
+    is_compose: bool = False
     routed: Collection[int] = ()
     guarded: Collection[int] = ()
     bypassed: Collection[int] = ()
@@ -75,13 +73,11 @@ class Exposure:
             return Reason.GUARDED
         if is_tcp and port.target in self.bypassed:
             return None
-        if is_tcp and self.is_in_site and port.target in self.routed:
-            return Reason.ROUTED
+        if self.is_compose:
+            return Reason.ROUTED if is_tcp and port.target in self.routed else Reason.COMPOSE
         is_tool = TOOLS.fullmatch(image_name(self.image)) and port.target not in MQTT
         if is_tool or is_internal(self.name, self.image, port):
             return Reason.INTERNAL
-        if is_tcp and self.is_in_site and port.target not in _FOR_CLIENTS:
-            return Reason.BESIDE_SITE
         return None if self.declared is None else Reason.UNLISTED
 
 

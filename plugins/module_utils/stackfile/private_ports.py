@@ -22,9 +22,9 @@ from .compose import WITHHELD, Port
 from .compose_values import ComposeError
 from .exposure import Exposure, Reason
 from .interpolation import FormatError, Values
-from .route_labels import PORT_LABEL, guarded_ports, rules_of
-from .routes import edge_only_ports, in_edge
-from .schema import as_list, as_mapping, networks_of, pairs
+from .route_labels import PORT_LABEL, guarded_ports
+from .routes import edge_only_ports
+from .schema import as_list, as_mapping, pairs
 
 # This top-level key of a release's file has `public_ports` of definition.yml.
 PUBLIC = "x-monsterstack-public"
@@ -85,10 +85,9 @@ def find(document: Api, running: Mapping[str, Api]) -> list[StackPort]:
 
     `running` has the stack's services as host.summarise_services gives them. Raises ComposeError.
     """
-    is_site = _is_site(document)
     result: list[StackPort] = []
     for name, body in document["services"].items():
-        exposure = _exposure(document, name, is_site)
+        exposure = _exposure(document, name)
         declared = exposure.declared
         is_empty = declared is not None and not declared
         live = [Port(**port) for port in running.get(name, {}).get("ports", ())]
@@ -109,16 +108,7 @@ def _labels(body: Api | None) -> dict[str, str]:
     return {name: str(value) for name, value in pairs(deploy.get("labels")).items()}
 
 
-def _is_site(document: Api) -> bool:
-    """Return whether a file is a Compose application to which the edge has a route."""
-    edges = in_edge(as_mapping(document.get("networks")))
-    return dialect.KEY in document and any(
-        rules_of(_labels(body)) and edges & networks_of(as_mapping(body).get("networks")).keys()
-        for body in document["services"].values()
-    )
-
-
-def _exposure(document: Api, name: str, is_site: bool) -> Exposure:
+def _exposure(document: Api, name: str) -> Exposure:
     body = as_mapping(document["services"][name])
     labels = _labels(body)
     routed = (value for label, value in labels.items() if PORT_LABEL.fullmatch(label))
@@ -126,7 +116,7 @@ def _exposure(document: Api, name: str, is_site: bool) -> Exposure:
         name,
         str(_with_defaults(body.get("image")) or ""),
         declared_ports(as_mapping(document.get(PUBLIC)), name),
-        is_site,
+        is_compose=dialect.KEY in document,
         routed={int(port) for port in routed if port.isdecimal()},
         guarded=guarded_ports(labels),
         bypassed=edge_only_ports(labels, False),
@@ -134,7 +124,9 @@ def _exposure(document: Api, name: str, is_site: bool) -> Exposure:
 
 
 def _publishes(live: Port, wanted: Port) -> bool:
-    return live == replace(wanted, address="", published=wanted.published or live.published)
+    """Return whether a running port is a file's port, in either mode."""
+    published = wanted.published or live.published
+    return live == replace(wanted, address="", published=published, mode=live.mode)
 
 
 def _ports(name: str, entries: object) -> Iterator[Port]:
@@ -184,16 +176,11 @@ def _without(name: str, entries: Sequence[Any], closed: Sequence[Port]) -> list[
             else:
                 staying.append(port)
         is_whole = len(staying) == len(written) and not any(port.is_bound for port in written)
-        kept += [entry] if is_whole else map(_long, staying)
+        kept += [entry] if is_whole else [port.long_entry for port in staying]
     for port in left.elements():
         text = f"its port {port.entry} cannot be kept off the network"
         raise ComposeError(f"service {name}: {text}; take it out of `ports`.")
     return kept
-
-
-def _long(port: Port) -> dict[str, Any]:
-    published = {"published": port.published} if port.published else {}
-    return {"mode": port.mode, "target": port.target, **published, "protocol": port.protocol}
 
 
 def reopened(ports: Sequence[StackPort], recorded: Api) -> list[StackPort]:
@@ -214,7 +201,7 @@ def _keeps_closed(recorded: Api, service: str, port: Port) -> bool:
     edge_only = edge_only_ports(_labels(recorded["services"][service]), True)
     if port.protocol == "tcp" and port.target in edge_only:
         return True
-    return bool(_exposure(recorded, service, _is_site(recorded)).reason(port))
+    return bool(_exposure(recorded, service).reason(port))
 
 
 def remaining_warnings(warnings: Sequence[str]) -> list[str]:

@@ -21,12 +21,11 @@ from ..applications import debuggers
 from ..applications import development as application_development
 from ..applications import mounts as application_mounts
 from ..applications.addresses import SITE, addresses_in, url_parts
-from ..applications.kinds import is_console, is_database, is_private, lacks_login
+from ..applications.kinds import is_database, is_private, lacks_login
 from ..applications.lint import behind
 from ..applications.model import Application, Service, Target, mount_of, ports_of
 from ..applications.override_lists import OTHERS_STAY
-from ..applications.proxies import COMPANIONS, PROXIES, Proxy, labelled_port
-from ..applications.unset import unset_of
+from ..applications.proxies import COMPANIONS, Proxy, labelled_port
 from .server_mounts import MountPlan, Mounts, owner_job, user_of
 
 HEADING = f"""\
@@ -239,9 +238,8 @@ class _Planner:
         if proxy and proxy.tls and variable:
             reason = f"{variable} makes Caddy serve plain HTTP, because the edge ends TLS."
             self._change(service, ["environment", variable], ":80", reason)
-        prefixes, has_address = [], self.domain in " ".join(service.environment.values())
+        prefixes = []
         for address in (one for one in self.addresses if one.service.name == service.name):
-            has_address = True
             if address.is_certain and address.name != variable:
                 keys = ["build", "args"] if address.is_argument else ["environment"]
                 shown = address.shown(self.domain)
@@ -250,21 +248,11 @@ class _Planner:
                 prefixes += [address.name.rpartition("_")[0]] if address.value == SITE else []
         if prefixes:
             self._set_scheme(service, prefixes)
-        is_other = is_console(service) or is_database(service) or PROXIES.fullmatch(service.program)
-        if service.name in self.front and not is_other:
-            self._set_unset(service, has_address)
         for router, rule in rules_of(pairs(service.body.get("labels"))).items():
             label = next(one for one in service.labels if one.lower().endswith(f".{router}.rule"))
             if "`localhost`" in str(rule) and service.name in self.front - {self.target.service}:
                 value = self._with_site(rule.replace("`localhost`", f"`{SITE}`"))
                 self._change(service, ["labels", label], value, f"{router} serves {self.domain}.")
-
-    def _set_unset(self, service: Service, has_address: bool) -> None:
-        for unset in unset_of(self.application, service, has_address):
-            name, shown = unset.name, unset.value.replace(SITE, self.domain)
-            if unset.is_certain:
-                reason = f"{name} had no value, and is now {shown}"
-                self._change(service, ["environment", name], self._with_site(unset.value), reason)
 
     def _with_site(self, value: str) -> str:
         return value.replace("$", "$$").replace(SITE, f"${{{DOMAIN}:-{self.domain}}}")

@@ -213,9 +213,8 @@ def test_admin_tools_are_not_routed_and_their_ports_are_closed(tmp_path, case):
 @pytest.mark.parametrize(
     ("keys", "public"),
     [
-        ({"environment": ["AUTH_ENABLED=false"]}, ""),
         ({}, ""),
-        ({"ports": ["2222:22"]}, ", 2222 (other)"),
+        ({"ports": ["2222:22"]}, ""),
     ],
 )
 def test_an_unknown_console_is_closed(tmp_path, keys, public):

@@ -192,7 +192,7 @@ FOUND = {
     "a device": (web(devices=["/dev/dri"]), ["compose-unsupported"]),
     "a shared network": (web({"user": "a"}, network_mode="service:other"), ["compose-unsupported"]),
     "a withheld port": (web(ports=["9432:5432"]), []),
-    "a mail server": (web(ports=["25:25"]), ["port-mesh"]),
+    "a closed mail server": (web(ports=["25:25"]), []),
     "an unset variable": (web(user="a${A}"), ["env-unset"]),
     "replicas": (web(image="wordpress", scale=2), ["image-volume"]),
     "own-traefik": (FILES["own-traefik"], ["route-one-node"]),
@@ -300,7 +300,7 @@ def test_a_port_of_the_edge_is_taken_until_the_route_is_edge_only(edge_only, err
 
 @pytest.mark.parametrize(
     ("public", "more", "remarks"),
-    [({}, [], 0), ({"web": [80]}, [], 1), ({}, ["2222:22"], 1), ({}, ["8080:80/udp"], 1)],
+    [({}, [], 0), ({"web": [80]}, [], 1), ({}, ["2222:22"], 0), ({"web": [22]}, ["2222:22"], 1)],
 )
 def test_a_withheld_port_gets_no_advice(tmp_path, public, more, remarks):
     stack = read(tmp_path, web(ports=["8080:80", *more]), routes=ROUTES, public_ports=public)

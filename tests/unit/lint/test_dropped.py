@@ -80,9 +80,8 @@ def test_the_compose_dialect_rejects_a_restriction_too(tmp_path, option):
     assert errors(findings(plain)) == ["ignored-security-opt"]
 
 
-@pytest.mark.parametrize("dialect", ["swarm", "compose"])
-def test_dns_behind_the_mesh_is_rejected_unless_it_runs_there(tmp_path, dialect):
-    plain = read(tmp_path, {MAIN: web(ports=["5353:53/udp"])}, dialect=dialect)
+def test_dns_behind_the_mesh_is_rejected_unless_it_runs_there(tmp_path):
+    plain = read(tmp_path, {MAIN: web(ports=["5353:53/udp"])}, dialect="swarm")
     (finding,) = [one for one in findings(plain) if one.rule == "port-mesh"]
     for mode, rules in (("ingress", []), ("host", ["port-mesh"])):
         ports = {"Ports": [{"TargetPort": 53, "PublishMode": mode}]}
@@ -90,4 +89,4 @@ def test_dns_behind_the_mesh_is_rejected_unless_it_runs_there(tmp_path, dialect)
         assert errors(dropped.compared([finding], plain.read.document, specs, {})) == rules
     entry = finding.remedy[finding.remedy.index("{") : -1]
     advised = f"services:\n  web:\n    image: nginx\n    ports: [{entry}]\n"
-    assert errors(findings(read(tmp_path, {MAIN: advised}, dialect=dialect))) == []
+    assert errors(findings(read(tmp_path, {MAIN: advised}, dialect="swarm"))) == []

@@ -73,13 +73,21 @@ FIRST_RELEASES = {
     "one address": (stack("100.64.0.5:9000:9000", "0.0.0.0:81:81", "[::]:82:82"), [81, 82]),
     "past a login": (stack("81:80", "82:82", routes=[ROUTE | {"users": ["a:b"]}]), [82]),
     "past an allow list": (stack("81:80", routes=[ROUTE | {"allow": ["10.0.0.0/8"]}]), []),
-    "a site": (stack("81:80", "3000:3000", "2222:22", "5:5/udp", **SITE), [5, 2222]),
+    "a site": (stack("81:80", "3000:3000", "2222:22", "5:5/udp", **SITE), []),
     "beside a site": (stack(**SITE, minio={"image": "minio/minio", "ports": ["9000:9000"]}), []),
     "edge_only: false": (
         stack("81:80", routes=[ROUTE | {"edge_only": False}], is_compose=True),
         [81],
     ),
-    "Compose without a route": (stack("3000:3000", is_compose=True), [3000]),
+    "Compose without a route": (stack("3000:3000", is_compose=True), []),
+    "Compose with SSH, mail, DNS, MQTT and TLS": (
+        stack("2222:22", "25:25", "53:53/udp", "1883:1883", "8443:443", is_compose=True),
+        [],
+    ),
+    "Compose with a declared port": (
+        stack("2222:22", "81:81", is_compose=True, public={"web": [22]}),
+        [2222],
+    ),
     "declared": (stack("15432:5432", public={"web": [5432]}), [15432]),
     "declared for loopback": (stack("127.0.0.1:81:80", public={"web": [80]}), [81]),
     "a declared range": (stack("71-73:71-73", public={"web": ["71-72"]}, **SITE), [71, 72]),
@@ -94,9 +102,33 @@ def test_a_release_publishes_only_public_ports_and_can_be_repeated(document, exp
     assert release(document, first) == (first, [])
 
 
+def released_case(folder, **keys):
+    definition = Definition(**keys)
+    document = plain_stacks.read(Path(__file__).parents[1] / folder, definition, {}).read.document
+    return release(private_ports.declaring(document, definition.public_ports))[0]
+
+
 def test_a_plain_stack_file_publishes_no_database():
-    folder = Path(__file__).parents[1] / "compose_cases/database-ports"
-    assert published(release(plain_stacks.read(folder, Definition(), {}).read.document)[0]) == []
+    assert published(released_case("compose_cases/database-ports")) == []
+
+
+def test_a_later_stack_file_closes_a_port_with_reset():
+    folder, files = "compose_cases/reset-ports", ["docker-stack.yml", "production.yml"]
+    assert published(released_case(folder, files=files[:1])) == [9000]
+    assert published(released_case(folder, files=files)) == []
+
+
+def test_a_mail_server_is_closed_until_it_is_declared_and_then_bypasses_the_mesh():
+    folder, public = "init_cases/mail-behind-mesh", {"mail": [25, 587], "web": [8000]}
+    assert published(released_case(folder, dialect="compose")) == []
+    services = compose.parse(released_case(folder, dialect="compose", public_ports=public)).services
+    modes = {port.published: port.mode for service in services.values() for port in service.ports}
+    assert modes == {25: "host", 587: "host", 8080: "ingress"}
+
+
+def test_the_tutorials_stack_file_keeps_its_port():
+    folder, files = PROJECT / "molecule/release/stacks/tutorial", ["docker-compose.swarm.yml"]
+    assert published(released_case(folder, files=files)) == [5000]
 
 
 @pytest.mark.parametrize(
@@ -141,9 +173,7 @@ def test_listing_one_port_does_not_close_another_unnoticed():
 
 PROXY = {"proxy": {"image": "nginx:1"}}
 OPENINGS = {
-    "a deleted route": (stack("81:80", **SITE), {"is_compose": True}),
-    "a port and no route at once": (stack(**SITE), {"is_compose": True}),
-    "a renamed service": (stack("81:80", **SITE), {"name": "app", "is_compose": True}),
+    "the dialect is deleted": (stack("81:80", is_compose=True), {}),
     "edge_only is deleted": (stack("81:80", routes=[ROUTE | {"edge_only": True}]), {}),
     "a login is deleted": (stack("81:80", routes=[ROUTE | {"users": ["a:b"]}]), {}),
     "an address is deleted": (stack("127.0.0.1:81:80"), {}),
@@ -158,6 +188,20 @@ def test_a_closed_port_opens_only_with_the_printed_line(before, keys):
     assert (published(after), errors) == ([81], [])
     after, errors = release(stack("127.0.0.1:81:80", **keys), before)
     assert (published(after), errors) == ([], [])
+
+
+@pytest.mark.parametrize("name", ["web", "renamed"])
+def test_a_deleted_route_opens_no_port(name):
+    before = release(stack("81:80", **SITE))[0]
+    after, errors = release(stack("81:80", name=name, is_compose=True), before)
+    assert (published(after), errors) == ([], [])
+
+
+@pytest.mark.parametrize("mode", ["ingress", "host"])
+def test_an_open_port_of_a_compose_file_does_not_close_unnoticed(mode):
+    before = stack({"target": 22, "published": 2222, "mode": mode})
+    after, (error,) = release(stack("2222:22", is_compose=True), before)
+    assert (published(after), advised(error)) == ([2222], [{"web": [22]}, {"web": []}])
 
 
 def test_a_route_that_moves_to_a_proxy_opens_no_port():

@@ -1,0 +1,4 @@
+---
+services:
+  admin:
+    ports: !reset []
