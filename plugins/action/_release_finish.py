@@ -10,6 +10,7 @@ from typing import Any
 
 from ..module_utils.engine import lock
 from ..module_utils.model.codec import decode, encode
+from ..module_utils.model.redaction import masked_lines, variables_of
 from ..module_utils.release import unjudged
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import ReleaseRequest
@@ -23,6 +24,7 @@ from ..module_utils.rollout.route_result import RouteResult
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.output import printing, progress
 from ..plugin_utils.release.run_locks import RunLocks
+from ..plugin_utils.release.secret_mask import SecretMask
 from ..plugin_utils.release.stack_role import StackAction
 from ..plugin_utils.runtime import git
 
@@ -51,14 +53,16 @@ class ActionModule(StackAction):
             # The failed task is not an argument, because evaluating it may be what failed.
             task = (self.variables.get("ansible_failed_task") or {}).get("name") or "an include"
             verdict = Verdict(earlier.get("outcome", {}).get("verdict", Verdict.FAILED))
-            lines = hook_failure(plan, results["hook"], task, results["error"], verdict)
+            lines = hook_failure(
+                plan, results["hook"], task, self._masked(results["error"]), verdict
+            )
             return printing.refuse(self, lines)
         outcome = decode(ReleaseOutcome, earlier["outcome"])
         if after == "writes":
             outcome = replace(outcome, writes=Writes.of(**results))
             return {**earlier, "changed": False, **self._report(outcome)}
         if after == "rollback":
-            causes = ended.explain(results["causes"], self._request.config.nodes)
+            causes = ended.explain(results["causes"], self._request.config.nodes, self._masked)
             outcome = outcome.explained(plan, causes, results["record"], results["restored"])
             return {**earlier, "changed": False, "outcome": encode(outcome)}
         if after == FollowUp.KEEP_SPREAD:
@@ -67,6 +71,13 @@ class ActionModule(StackAction):
             outcome = outcome.resumed(plan, results["convergence"])
         result = self._finish(outcome, FollowUp(after))
         return result if result.get("failed") else {**earlier, **result}
+
+    def _masked(self, text: str) -> str:
+        """Return what a hook or a health check printed, without the stack's values and secrets."""
+        variables = variables_of(self._comparison.compose or {})
+        variables += variables_of({"services": self._comparison.jobs})
+        mask = SecretMask(self._templar, self.variables, self._display)
+        return mask(masked_lines([str(text)], variables)[0])
 
     def _failed_step(
         self, step: Mapping[str, Any], failure: Mapping[str, Any], early: Mapping[str, Any]

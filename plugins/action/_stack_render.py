@@ -71,11 +71,14 @@ class ActionModule(ControllerAction):
 
 
 def _keep_from_git(path: Path) -> None:
-    """Let git ignore a file. Raises ValueError if git tracks it, and OSError."""
+    """Let git ignore a file and its draft. Raises ValueError if git tracks it, and OSError."""
     if ignored_folders.is_tracked(path):
         raise ValueError(f"git tracks {path}, which would get secrets. Name a file in artifacts/.")
-    if not env_files.is_kept_from_git(path, Path.cwd()):
-        project.ignore(path.with_name(".gitignore"), [project.pattern_of(path.name)], dry=False)
+    files = (path, private_files.part_of(path))
+    visible = [file for file in files if not env_files.is_kept_from_git(file, Path.cwd())]
+    if visible:
+        patterns = [project.pattern_of(file.name) for file in visible]
+        project.ignore(path.with_name(".gitignore"), patterns, dry=False)
 
 
 def _offline(args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> str:

@@ -239,7 +239,7 @@ def _folder(args: Mapping[str, Any], use: InUse, check_mode: bool) -> tuple[Path
     part = folder.with_name(f".{folder.name}.part")
     if part.exists():  # an interrupted run left it
         shutil.rmtree(part)
-    part.mkdir(parents=True, mode=0o700)
+    ignored_folders.ensure(part)
     for file in old.iterdir():
         if file.is_file() and file.name not in (CLUSTER_FILE, HOSTS_FILE):
             shutil.copy2(file, part)

@@ -4,18 +4,14 @@
 
 from __future__ import annotations
 
-from functools import cached_property
 from typing import Any
 
-from ansible.errors import AnsibleError
-
-from ..module_utils.model.redaction import HIDDEN
-from ..module_utils.rollout.task_logs import log_prefix, masked
-from ..module_utils.stackfile.objects import content_bytes
+from ..module_utils.rollout.task_logs import log_prefix
 from ..plugin_utils.edge import wait as edge_wait
 from ..plugin_utils.output import progress
 from ..plugin_utils.preflight.skip_checks import is_return
 from ..plugin_utils.release.run_locks import OwnedAction
+from ..plugin_utils.release.secret_mask import SecretMask
 
 
 class ActionModule(OwnedAction):
@@ -29,32 +25,17 @@ class ActionModule(OwnedAction):
         if settled and not has_routes:
             return settled
         self._variables = task_vars or {}
+        mask = SecretMask(self._templar, self._variables, self._display)
         if has_routes:
             edge_wait.wait(self._variables)
             if is_return(self._variables):
                 self._task.args["routes"] = {**self._task.args["routes"], "is_return": True}
-        with progress.following(self, task_vars, mask=self._mask):
+        with progress.following(self, task_vars, mask=mask):
             result = super().run(tmp, task_vars)
         for name, service in result.get("services", {}).items():
             if service.get("log_tail"):
                 prefix = log_prefix(name)
-                safe = {prefix + line: prefix + self._mask(line) for line in service["log_tail"]}
-                service["log_tail"] = [self._mask(line) for line in service["log_tail"]]
+                safe = {prefix + line: prefix + mask(line) for line in service["log_tail"]}
+                service["log_tail"] = [mask(line) for line in service["log_tail"]]
                 result["report"] = [safe.get(line, line) for line in result["report"]]
         return result
-
-    def _mask(self, line: str, truncated: bool = False) -> str:
-        return HIDDEN if self._secrets is None else masked(line, self._secrets, truncated)
-
-    @cached_property
-    def _secrets(self) -> list[str] | None:
-        """Return the values of `stack_secrets`, or None if they cannot be read.
-
-        They are read only when there is a log, because each may come from a password manager.
-        """
-        try:
-            values = dict(self._templar.template(self._variables.get("stack_secrets", {}))).values()
-            return [content_bytes(value).decode("utf-8", "replace") for value in values]
-        except (AnsibleError, TypeError, ValueError):
-            self._display.warning("The task's log is hidden, because stack_secrets cannot be read.")
-            return None

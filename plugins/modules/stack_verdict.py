@@ -283,7 +283,7 @@ from ..module_utils.model.text import as_lines, headline
 from ..module_utils.rollout import events, time_limits
 from ..module_utils.rollout.ended import JOURNAL, pull_error
 from ..module_utils.rollout.route_result import RouteResult
-from ..module_utils.rollout.task_logs import CrashLogs, Log, read_crash_log, read_log
+from ..module_utils.rollout.task_logs import CrashLogs, Log, read_crash_log
 from ..module_utils.rollout.verdict import Result, Snapshot, Verdict, Watch, next_pause
 
 JOB_LOG_LINES = 200  # a job's service is removed afterwards, and its log with it
@@ -391,7 +391,7 @@ def read_job_logs(engine: Engine, results: dict[str, Result], snapshot: Snapshot
         if result.failed_task:
             logs[name] = read_crash_log(engine, snapshot.task(result.failed_task), JOB_LOG_LINES)
         elif result.done_task:
-            logs[name] = read_log(engine, result.done_task, JOB_LOG_LINES)
+            logs[name] = read_crash_log(engine, snapshot.task(result.done_task), JOB_LOG_LINES)
     return logs
 
 

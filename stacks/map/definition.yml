@@ -7,7 +7,7 @@ stack_definition:
     password: "{{ lookup('monsterstack.swarm.credential', 'password', folder=credentials_folder) }}"
     session_key: "{{ lookup('monsterstack.swarm.credential', 'session_key', folder=credentials_folder) }}"
   renewable: [password, session_key]
-  public_ports: {map: [8080]}  # only without the edge
+  public_ports: {map: []}  # a login needs HTTPS
   routes:
     - {host: "map.{{ stack_env.DOMAIN }}", service: map, port: 8080, edge_only: true}
   links:

@@ -75,7 +75,7 @@ stack_definition:
     monitoring.data: "{{ groups['workers'] | default(groups['managers'], true) }}"
   backup: "{{ [] if stack_env.GRAFANA == 'false' else [{'name': 'grafana', 'service': 'grafana'}] }}"
 
-  public_ports: {grafana: [3000], prometheus: [9090], alertmanager: [9093]}  # only without the edge
+  public_ports: {grafana: [], prometheus: [], alertmanager: []}  # a login needs HTTPS
   routes:
     - {host: "grafana.{{ stack_env.DOMAIN }}", service: grafana, port: 3000, edge_only: true}
     - {host: "prometheus.{{ stack_env.DOMAIN }}", service: prometheus, port: 9090, edge_only: true}

@@ -18,7 +18,7 @@ stack_definition:
     portainer.data: "{{ groups['managers'] }}"
   backup:
     - {name: data, service: server}
-  public_ports: {server: [9000]}  # only without the edge
+  public_ports: {server: []}  # a login needs HTTPS
   routes:
     - {host: "portainer.{{ stack_env.DOMAIN }}", service: server, port: 9000, edge_only: true}
   links:

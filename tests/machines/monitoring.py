@@ -7,6 +7,7 @@ import contextlib
 import functools
 import http.client
 import json
+import shlex
 import socket
 import ssl
 import threading
@@ -22,7 +23,7 @@ import pytest
 from tests.machines.cluster import Node, Run, cluster, until
 
 DOMAIN = "monsterstack.local"
-PORTS = {"prometheus": 9090, "alertmanager": 9093, "map": 8090}
+PORTS = {"prometheus": 9090, "alertmanager": 9093, "map": 8080}
 RECEIVER_PORT = 9099
 # The receiver listens only while a test runs, so deliveries between two runs fail. Three machines
 # on two cores are always busy, and nobody patches their image.
@@ -56,22 +57,42 @@ def play(playbook: str, *flags: str, **variables: Any) -> Run:
 
 
 def get(name: str, path: str = "/", login: str | None = None) -> tuple[int, bytes]:
-    """A GET through the edge, whose certificate must be valid, or else to the published port.
+    """A GET through the edge, whose certificate must be valid, or else inside the task's node.
 
     `login` is admin's password."""
+    if not has_edge():
+        return _get_inside(name, path, login)
     host = f"{name}.{DOMAIN}".lstrip(".")
     headers = {}
     if login:
         headers["Authorization"] = "Basic " + base64.b64encode(f"admin:{login}".encode()).decode()
     with contextlib.closing(http.client.HTTPConnection(host)) as connection:
-        node, port = (cluster().managers[0], 443) if has_edge() else (home(), PORTS[name])
-        connection.sock = socket.create_connection((node.address, port), timeout=20)
-        if has_edge():
-            context = ssl.create_default_context(cafile=cluster().credentials / "edge_ca.pem")
-            connection.sock = context.wrap_socket(connection.sock, server_hostname=host)
+        plain = socket.create_connection((cluster().managers[0].address, 443), timeout=20)
+        context = ssl.create_default_context(cafile=cluster().credentials / "edge_ca.pem")
+        connection.sock = context.wrap_socket(plain, server_hostname=host)
         connection.request("GET", path, headers=headers)
         response = connection.getresponse()
         return response.status, response.read()
+
+
+def _get_inside(name: str, path: str, login: str | None) -> tuple[int, bytes]:
+    """A GET in the network namespace of a task, whose port is closed."""
+    service = "map_map" if name == "map" else f"monitoring_{name}"
+    node = cluster().node(cluster().tasks(service)[0]["Node"]) if name == "map" else home()
+    container = f"$(docker ps -qlf label=com.docker.swarm.service.name={service} -f status=running)"
+    enter = f"nsenter --net --target $(docker inspect -f '{{{{.State.Pid}}}}' {container})"
+    words = [
+        "curl",
+        "-sg",
+        "-m",
+        "20",
+        "-w",
+        "%{http_code}",
+        f"http://127.0.0.1:{PORTS[name]}{path}",
+    ]
+    words += ["--user", f"admin:{login}"] if login else []
+    output = node.run(f"{enter} {shlex.join(words)}")
+    return int(output[-3:]), output[:-3].encode()
 
 
 def api(path: str, **arguments: str) -> Any:

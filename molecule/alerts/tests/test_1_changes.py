@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-from tests.machines.cluster import cluster, until
-from tests.machines.monitoring import play
+from tests.machines.cluster import cluster
+from tests.machines.monitoring import get, play
 
 
-def test_without_the_edge_the_summary_leads_through_a_tunnel():
+def test_without_the_edge_no_port_is_public_and_the_summary_names_forward():
     run = play("site.yml", stack="monitoring")
     assert (run.code, run.changed) == (0, 0), run.output
     assert "http://localhost:9090/" in run.output
-    assert "-L 9090:127.0.0.1:9090" in run.output
-    # The far end of that tunnel.
-    ask = "curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:9090/api/v1/rules"
-    until(lambda: cluster().managers[0].run(ask) == "401", 60, "a login at the published port")
+    assert "monsterstack forward --stack monitoring prometheus 9090:9090" in run.output
+    published = cluster().managers[0].run("docker service ls --format '{{.Name}} {{.Ports}}'")
+    consoles = [line for line in published.splitlines() if line.startswith(("monitoring_", "map_"))]
+    assert consoles
+    assert [line for line in consoles if "->" in line] == []
+    assert get("prometheus", "/api/v1/rules")[0] == 401
 
 
 def test_check_mode_predicts_a_new_retention_and_changes_nothing():

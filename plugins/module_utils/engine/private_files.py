@@ -13,9 +13,14 @@ def private(name: str, flags: int) -> int:
     return os.open(name, flags, 0o600)
 
 
+def part_of(path: Path) -> Path:
+    """Return the temporary file of `write`, which an interrupted run leaves behind."""
+    return path.with_name(f".{path.name}.part")
+
+
 def write(path: Path, text: str) -> None:
     """Write a private file atomically, and flush it to the disk."""
-    part = path.with_name(f".{path.name}.part")
+    part = part_of(path)
     part.unlink(missing_ok=True)  # an interrupted run may have left it
     with open(part, "x", encoding="utf-8", opener=private) as file:
         file.write(text)

@@ -18,6 +18,7 @@ from ..engine.client import Engine, EngineError, epoch
 from ..engine.frames import demultiplex
 from ..model import references
 from ..model.api import Api
+from ..model.redaction import masked_lines
 from ..model.run_labels import RUN_NUMBER, RUN_OF, RUN_STACK, labels_of
 from ..stackfile.schedule import Schedule
 from .state import ConflictError, Job, Result, Run, create_config, image_of, read_jobs, save
@@ -117,7 +118,7 @@ def is_stopping(job: Job, tasks: Sequence[Api], nodes: Sequence[Api]) -> bool:
 
 
 def read_log(engine: Engine, service: Api) -> str:
-    """Return the end of a run's log, with a note if its node does not deliver all of it."""
+    """Return the masked end of a run's log, with a note if its node does not deliver all of it."""
     query = {"stdout": "true", "stderr": "true", "tail": str(LOG_LINES)}
     pieces: list[bytes] = []
     note = ""
@@ -125,7 +126,8 @@ def read_log(engine: Engine, service: Api) -> str:
         pieces.extend(engine.stream(f"/services/{service['ID']}/logs", query, 10))
     except (TimeoutError, EngineError) as error:
         note = f"(The log is incomplete: {str(error) or 'its node does not respond'}.)"
-    return demultiplex(b"".join(pieces)) + note
+    container = service["Spec"].get("TaskTemplate", {}).get("ContainerSpec", {})
+    return masked_lines([demultiplex(b"".join(pieces))], container.get("Env") or ())[0] + note
 
 
 def finish(engine: Engine, job: Job, run: Run) -> None:

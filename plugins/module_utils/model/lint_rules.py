@@ -301,10 +301,7 @@ RULES: dict[str, Rule] = {
         "an env file or a secret that stays out of a build, although the service may need it"
     ),
     "secret-known": _guess(
-        "with `dialect: compose`, a secret from an example, a placeholder or a file in git"
-    ),
-    "secret-empty": _guess(
-        "with `dialect: compose`, an empty signing key or administrator's password"
+        "with `dialect: compose`, a secret that is empty, an example's, a placeholder or in git"
     ),
     "secret-public": _guard(
         "in a first release, a public service's signing key or administrator's password that is "

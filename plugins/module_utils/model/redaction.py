@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Docker's error messages without the values of environment variables, which may be passwords."""
+"""Text from other programs without secrets and the values of environment variables."""
 
 from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from .passwords import PASSWORD
@@ -14,6 +14,10 @@ from .passwords import PASSWORD
 HIDDEN = "********"
 # A shorter value is hidden only behind its name: alone, `8080` or `web` is a port or a service.
 SHORTEST_ALONE = 8
+SHORTEST_SECRET = 4  # a shorter line of a secret file, such as `}`, would match everywhere
+URL_PASSWORD = re.compile(r"://[^/\s:@]*:([^/\s]+)@")
+# A secret may be an env file, of which a program prints single values.
+_ASSIGNED = re.compile(r"""(?:export +)?\w+ *= *(?:"(.*?)"|'(.*?)'|(.*?))(?: +#.*)?""")
 # Swarm quotes the variable, and Go's error behind it quotes pieces of the value (swarmkit,
 # template/expand.go).
 _TEMPLATE = re.compile(r'expanding env "([^"=]*)=.*')
@@ -47,6 +51,36 @@ def redacted(text: str, variables: Iterable[str] = ()) -> str:
     return PASSWORD.sub(HIDDEN, text)
 
 
+def masked_lines(
+    lines: Sequence[str], variables: Sequence[str], known: Iterable[str] = ()
+) -> list[str]:
+    """Mask the values of `variables` (`NAME=value`), URLs' passwords and the `known` secrets."""
+    values = [variable.partition("=")[2] for variable in variables]
+    secrets = [*known, *(value for value in values if len(value) >= SHORTEST_ALONE)]
+    secrets += URL_PASSWORD.findall("\n".join([*values, *lines]))
+    return [redacted(masked(line, secrets), variables) for line in lines]
+
+
+def masked(line: str, secrets: Iterable[str], truncated: bool = False) -> str:
+    """Return a log line without any line of the `secrets`, whether plain or quoted as JSON.
+
+    A `truncated` line may also end in the first part of a secret.
+    """
+    parts = {part.strip() for secret in secrets for part in secret.splitlines()}
+    values = [match[match.lastindex or 0] for match in map(_ASSIGNED.fullmatch, parts) if match]
+    parts |= {value for value in values if len(value) >= SHORTEST_ALONE}
+    parts |= set(URL_PASSWORD.findall("\n".join(values)))
+    parts = {part for part in parts if len(part) >= SHORTEST_SECRET}
+    parts |= {json.dumps(part)[1:-1] for part in parts}
+    # One secret may contain another, so the longest goes first.
+    for part in sorted(parts, key=len, reverse=True):
+        line = line.replace(part, HIDDEN)
+    for start in range(len(line)) if truncated else ():
+        if any(part.startswith(line[start:]) for part in parts):
+            return line[:start] + HIDDEN
+    return line
+
+
 def docker_error(result: Mapping[str, Any], plan: Mapping[str, Any]) -> str:
     """Why a task failed, without the environment values of `plan`, a result of stack_release."""
     text = str(result.get("stderr") or "").strip() or "\n".join(result.get("findings") or ())
@@ -54,4 +88,4 @@ def docker_error(result: Mapping[str, Any], plan: Mapping[str, Any]) -> str:
     files = [plan.get("compose"), (plan.get("release") or {}).get("compose")]
     files.append({"services": plan.get("jobs")})
     variables = [one for file in files for one in variables_of(file or {})]
-    return redacted(text, variables)
+    return masked_lines([redacted(text, variables)], variables)[0]

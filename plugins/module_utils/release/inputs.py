@@ -232,9 +232,10 @@ def needs_login(inputs: Mapping[str, Any], registries: Iterable[str]) -> bool:
 
 
 def links_of(definition: Definition, edge: bool) -> list[dict[str, Any]]:
-    """The `links` of a definition that can be reached: [{name, url, tunnel, user, secret}].
+    """The `links` that can be reached: [{name, url, tunnel, forward, user, secret}].
 
-    `tunnel` is the published port behind a URL on localhost, and 0 for a route of the edge.
+    `tunnel` is the published port behind a URL on localhost, and 0 for a route of the edge. For
+    a closed port, `forward` has the arguments of the command `monsterstack forward` instead.
     """
     found: list[dict[str, Any]] = []
     published = definition.published
@@ -247,6 +248,7 @@ def links_of(definition: Definition, edge: bool) -> list[dict[str, Any]]:
             and not entry.get("redirect")
             and not str(entry["host"]).startswith(ANY)
         )
+        forward = ""
         if route := next(routes, None):
             host, tunnel = typed(str(route["host"])), 0
             site = f"https://[{host}]" if ":" in host else f"https://{host}"
@@ -255,10 +257,15 @@ def links_of(definition: Definition, edge: bool) -> list[dict[str, Any]]:
             # A template has no document to read the ports from.
             port = definition.settings.get("port")
             tunnel = _integer(port if published is None else published.get(service))
-            url = f"http://localhost:{tunnel}{link.get('path') or '/'}"
-        if route or tunnel:
+            local = tunnel
+            if not tunnel and service in definition.closed:
+                local, target = definition.closed[service]
+                forward = f"{service} {local}:{target}"
+            url = f"http://localhost:{local}{link.get('path') or '/'}"
+        if route or tunnel or forward:
+            way = {"tunnel": tunnel, "forward": forward}
             login = {key: str(link.get(key) or "") for key in ("user", "secret")}
-            found.append({"name": str(link["name"]), "url": url, "tunnel": tunnel, **login})
+            found.append({"name": str(link["name"]), "url": url, **way, **login})
     return found
 
 
@@ -359,6 +366,7 @@ def definition_of(
     former: dict[str, list[str]] = {}
     settings: dict[str, Any] = {}
     ports: dict[str, int] = {}
+    closed: dict[str, list[int]] = {}
     services = compose.parse(document).services
     builders = {services[name].image: name for name in builds if services[name].image}
     # A bare name such as `web` gets the stack as a prefix; a name with a path is kept.
@@ -388,12 +396,16 @@ def definition_of(
         for one in service.ports:
             if one.published and one.protocol == "tcp":
                 ports.setdefault(name, one.published)
+        for port in service.withheld_ports:
+            if port.protocol == "tcp":
+                closed.setdefault(name, [port.published or port.target, port.target])
     return {
         "images": images,
         "build": build,
         "former_repositories": former,
         "settings": {**settings, "port": next(iter(ports.values()), 0)},
         "published": ports,
+        "closed": closed,
     }
 
 

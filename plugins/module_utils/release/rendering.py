@@ -10,8 +10,7 @@ from itertools import takewhile
 from typing import Any
 
 from ..dialect.supplied import Supplied
-from ..model.redaction import HIDDEN, SHORTEST_ALONE
-from ..rollout.task_logs import SHORTEST_SECRET
+from ..model.redaction import HIDDEN, SHORTEST_ALONE, SHORTEST_SECRET
 from ..stackfile import compose, objects
 from ..stackfile.schema import as_mapping, pairs
 from . import jobs

@@ -58,10 +58,11 @@ def link_lines(
     passwords: Mapping[str, str],
     name: str,
     host: Mapping[str, Any],
+    stack: str,
 ) -> list[str]:
     """URL and login of each link; `passwords` has the place of each secret, never its value.
 
-    Ports without TLS are reached through one SSH tunnel to the node `name` with the variables
+    Published ports are reached through one SSH tunnel to the node `name` with the variables
     `host`, so that no password crosses the network in clear text.
     """
     lines: list[str] = []
@@ -71,6 +72,9 @@ def link_lines(
         if place := passwords.get(link["secret"]):
             login.append(f"password in {place}")
         lines.append(f"{link['name']}: {link['url']}  {', '.join(login)}".rstrip())
+        if link.get("forward"):
+            opener = f"monsterstack forward --stack {stack} {link['forward']}"
+            lines.append(f"  its port is closed, so first run: {opener}")
         if link["tunnel"]:
             forwards.append(f"{link['tunnel']}:127.0.0.1:{link['tunnel']}")
     if forwards:
@@ -182,7 +186,7 @@ def release_summary(
     elif port:
         lines.append(f"{where}: " + "  ".join(f"http://{with_port(a, port)}/" for a in addresses))
     if files.get("links") and nodes:
-        lines += link_lines(files["links"], passwords or {}, nodes[0], hostvars[nodes[0]])
+        lines += link_lines(files["links"], passwords or {}, nodes[0], hostvars[nodes[0]], stack)
     elif files.get("routes") and files.get("hosts"):
         origins = (f"https://{host}" for host in dict.fromkeys(files["hosts"]))
         lines.append(f"through the edge: {'  '.join(origins)}")

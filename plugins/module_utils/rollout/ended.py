@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ..model.placement import mebibytes
@@ -17,13 +17,15 @@ _ERROR = re.compile(r'(?:\berror=|"error":)(?:"((?:[^"\\]|\\.)*)"|(\S+))')
 
 
 def explain(
-    asked: Iterable[Mapping[str, Any]], names: Mapping[str, str] | None = None
+    asked: Iterable[Mapping[str, Any]],
+    names: Mapping[str, str] | None = None,
+    mask: Callable[[str], str] = str,
 ) -> list[str]:
     """Return a line for each cause of failure that a node reported.
 
     `asked` has the results of _task_cause_info for `ended` and `unpulled` of stack_verdict.
     Unreachable nodes and removed containers give no line. `names` has the inventory's names by
-    host name.
+    host name. `mask` takes the secrets out of a health check's output.
     """
     lines: list[str] = []
     for entry in asked:
@@ -31,7 +33,7 @@ def explain(
         node = (names or {}).get(item.get("node", ""), item.get("node"))
         where = f"{item.get('service')} on {node}"
         if entry.get("container"):
-            lines += _lines(entry, where)
+            lines += _lines(entry, where, mask)
         elif entry.get("stdout") and (error := pull_error(entry["stdout"], item["task"])):
             lines.append(f"{where}: the pull failed: {error}")
     return lines
@@ -55,7 +57,7 @@ def out_of_memory(limit: int) -> tuple[str, str]:
     return f"{text}; its limit is {mebibytes(limit)}", remedy
 
 
-def _lines(result: Mapping[str, Any], where: str) -> Iterator[str]:
+def _lines(result: Mapping[str, Any], where: str, mask: Callable[[str], str]) -> Iterator[str]:
     container = result["container"]
     state = container["State"]
     if state.get("OOMKilled"):
@@ -66,5 +68,5 @@ def _lines(result: Mapping[str, Any], where: str) -> Iterator[str]:
     health = state.get("Health") or {}
     failed = [check for check in health.get("Log") or [] if check["ExitCode"] != 0]
     if health.get("Status") == "unhealthy" and failed:
-        output = " ".join(failed[-1]["Output"].split()) or "nothing"
+        output = " ".join(mask(failed[-1]["Output"]).split()) or "nothing"
         yield f"{where}: its health check ended with {failed[-1]['ExitCode']} and printed: {output}"

@@ -4,16 +4,14 @@
 
 from __future__ import annotations
 
-import json
-import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from ..engine import progress
 from ..engine.client import Engine, EngineError
 from ..engine.frames import demultiplex
 from ..model.api import Api
-from ..model.redaction import HIDDEN, SHORTEST_ALONE, redacted
+from ..model.redaction import masked_lines
 from .snapshot import environment_of
 
 LOG_LINES = 20
@@ -21,8 +19,6 @@ LOG_TIMEOUT = 5.0  # seconds
 LOG_BYTES = 65536
 # An empty or unreadable log is tried again with the service's next failed task, up to this count.
 MOST_READS = 3
-SHORTEST_SECRET = 4  # a shorter line of a secret file, such as `}`, would match everywhere
-URL_PASSWORD = re.compile(r"://[^/\s:@]*:([^/\s]+)@")
 
 
 class Log(NamedTuple):
@@ -55,33 +51,6 @@ def read_crash_log(engine: Engine, task: Api | None, most: int = LOG_LINES) -> L
         return Log(note="no task that failed had a container")
     log = read_log(engine, task["ID"], most)
     return Log(masked_lines(log.lines, environment_of(task)), log.note)
-
-
-def masked_lines(
-    lines: Sequence[str], variables: Sequence[str], known: Iterable[str] = ()
-) -> list[str]:
-    """Mask the values of `variables` (`NAME=value`), URLs' passwords and the `known` secrets."""
-    values = [variable.partition("=")[2] for variable in variables]
-    secrets = [*known, *(value for value in values if len(value) >= SHORTEST_ALONE)]
-    secrets += URL_PASSWORD.findall("\n".join([*values, *lines]))
-    return [redacted(masked(line, secrets), variables) for line in lines]
-
-
-def masked(line: str, secrets: Iterable[str], truncated: bool = False) -> str:
-    """Return a log line without any line of the `secrets`, whether plain or quoted as JSON.
-
-    A `truncated` line may also end in the first part of a secret.
-    """
-    parts = {part.strip() for secret in secrets for part in secret.splitlines()}
-    parts = {part for part in parts if len(part) >= SHORTEST_SECRET}
-    parts |= {json.dumps(part)[1:-1] for part in parts}
-    # One secret may contain another, so the longest goes first.
-    for part in sorted(parts, key=len, reverse=True):
-        line = line.replace(part, HIDDEN)
-    for start in range(len(line)) if truncated else ():
-        if any(part.startswith(line[start:]) for part in parts):
-            return line[:start] + HIDDEN
-    return line
 
 
 class CrashLogs:

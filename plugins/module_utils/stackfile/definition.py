@@ -409,7 +409,7 @@ SCHEMA = Key(
         "links": Key(
             "list",
             "web interfaces whose URL and login the summary prints: the service's first route, "
-            "or without the edge an SSH tunnel to its first published port",
+            "or without the edge a tunnel to its first port",
             each=Key(
                 "dictionary",
                 keys={

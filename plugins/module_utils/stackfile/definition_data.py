@@ -102,6 +102,7 @@ class Definition(CarriedKeys):
     # These fields are not keys: inputs.definition_of derives them from a plain stack file.
     former_repositories: dict[str, list[str]] = field(default_factory=dict)
     published: dict[str, int] | None = None
+    closed: dict[str, list[int]] = field(default_factory=dict)  # a withheld port, and its target
 
     @property
     def is_compose(self) -> bool:

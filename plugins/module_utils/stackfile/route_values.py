@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ..model.addresses import network_of
@@ -19,15 +19,18 @@ WAITS = ("1s", "2s", "5s", "10s")
 OMIT = "X-Edge-Omit"
 _RESERVED = ("connection", "content-length", "trailer", "transfer-encoding", OMIT.lower())
 # Docker relays all IPv6 clients from the gateway of docker_gwbridge. That bridge gets the first
-# free subnet of Docker's default pool, so its address differs between nodes.
+# free subnet of Docker's default pool, so its address differs between nodes. These addresses also
+# cover a node that joins later.
 _GATEWAYS = [ipaddress.IPv4Network(f"172.{number}.0.1") for number in range(17, 32)]
 
 
-def without_gateways(allow: Iterable[object]) -> list[str]:
+def without_gateways(allow: Iterable[object], observed: Iterable[str] = ()) -> list[str]:
     """Return an allow list whose ranges lack the addresses from which IPv6 clients arrive.
 
     A single address and 0.0.0.0/0 are kept, because they leave no doubt about the intent.
+    `observed` are the nodes' own gateways, which another address pool puts elsewhere.
     """
+    gateways = [*_GATEWAYS, *map(ipaddress.IPv4Network, observed)]
     result: list[str] = []
     for text in map(str, allow):
         network = network_of(text)
@@ -35,12 +38,19 @@ def without_gateways(allow: Iterable[object]) -> list[str]:
             result.append(text)
             continue
         parts = [network]
-        for gateway in _GATEWAYS:
+        for gateway in gateways:
             if around := next((part for part in parts if gateway.subnet_of(part)), None):
                 parts.remove(around)
                 parts += around.address_exclude(gateway)
         result += [text] if parts == [network] else map(str, sorted(parts))
     return result
+
+
+def observed_gateways(hosts: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Return the IPv4 addresses of docker_gwbridge in these results of host_info."""
+    entries = (entry for info in hosts for entry in info.get("addresses") or ())
+    bridged = (entry["address"] for entry in entries if entry["interface"] == "docker_gwbridge")
+    return sorted({address for address in bridged if ":" not in address})
 
 
 def is_route(text: str) -> bool:

@@ -15,6 +15,7 @@ from ...module_utils.model.findings import Finding
 from ...module_utils.stackfile.schema import pairs
 from ..output.advice import env_options
 from .model import Application, Service
+from .unbuilt_files import reads_dotenv
 
 COMMAND = "monsterstack env set"
 
@@ -34,7 +35,8 @@ def source_of(application: Application, service: Service, name: str) -> Source |
         template = f"${name}" if written[name] is None else str(written[name])
         passed = re.fullmatch(r"\$(\w+)|\$\{(\w+)[^}]*\}", template)
         return Source(application.dotenv, passed[1] or passed[2]) if passed else None
-    files = [file for file in service.env_files if application.line_in(file, name)]
+    read = [*service.copied_files] if reads_dotenv(service) else []
+    files = [file for file in (*read, *service.env_files) if application.line_in(file, name)]
     return Source(files[-1], name) if files else None
 
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import os
 import re
-import secrets
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
@@ -14,15 +13,11 @@ from ...module_utils.model.findings import Finding, warning
 from ...module_utils.stackfile.interpolation import line_of
 from ...module_utils.stackfile.schema import as_list, as_mapping
 from .model import Application, Service
-from .secrets import ISSUED, OFF, SECRET, example_of, holders
+from .secrets import ISSUED, OFF, OWN_KEY, SECRET, example_of, holders, random_value
 
 # The application chooses these secrets itself, in any format.
 _OWN = re.compile(r"(?i)(?:PASS(?:WORD|WD)?|SECRET(?:_KEY(?:_BASE)?)?)$")
-# Other empty secrets may turn a feature off.
-_NEEDED = re.compile(
-    r"(?:POSTGRES|(?:MYSQL|MARIADB)_ROOT)_PASSWORD|(?:DJANGO_)?SECRET_KEY(?:_BASE)?"
-    r"|(?:JWT|NEXTAUTH|AUTH|SESSION|APP)_SECRET"
-)
+_NEEDED = re.compile(rf"(?:POSTGRES|(?:MYSQL|MARIADB)_ROOT)_PASSWORD|{OWN_KEY.pattern}")
 _LINE = re.compile(r"(?m)^((?:export +)?(\w+)=)([\"']?)([^\s\"'$#]*)\3(?=[ \t]+#|[ \t\r]*$)")
 # A URL and a connection string have a password in these places.
 _IN_ADDRESS = (r"([\w+]+://[\w.-]*:)([^@\s]*)(?=@)", r"(?i)([;?& ](?:password|pwd)=)([^;&\s\"']+)")
@@ -93,7 +88,7 @@ def copies(application: Application, examples: dict[Path, Path]) -> dict[Path, s
         _start, name, _quote, old = line.groups()
         is_needed = old.lower() not in OFF or (not old and _NEEDED.fullmatch(name))
         if _OWN.search(name) and not ISSUED.search(name) and is_needed:
-            new.setdefault(_key(name, old), _random(name, old))
+            new.setdefault(_key(name, old), random_value(name, old))
     if not new:
         return plain
     before, after = (
@@ -116,14 +111,6 @@ def copies(application: Application, examples: dict[Path, Path]) -> dict[Path, s
 def _key(name: str, old: str) -> str:
     """Return what equal secrets have in common. An empty password belongs to its database."""
     return old or f"={re.sub('^(?:DB|DATABASE)_PASS(?:WORD)?$', 'POSTGRES_PASSWORD', name)}"
-
-
-def _random(name: str, old: str) -> str:
-    """Return a secret. Some servers demand the kinds of characters that their example has."""
-    is_mixed = all(re.search(kind, old) for kind in ("[A-Z]", "[a-z]", "[^a-zA-Z]"))
-    if "SECRET" in name:
-        return secrets.token_hex(16 if len(old) == 32 else 32)
-    return f"Aa1-{secrets.token_hex(14)}" if is_mixed else secrets.token_hex(16)
 
 
 def _renewed(texts: Mapping[Path, str], new: Mapping[str, str]) -> dict[Path, str]:

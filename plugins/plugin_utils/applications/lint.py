@@ -192,8 +192,7 @@ def check(
     routed = [str(one["service"]) for one in routes]
     front = sorted(behind(application, proxies, routed))
     built = {name: Sources(top) for name in front if (top := application.services[name].context)}
-    found += secrets.check_known(application, built)
-    found += secrets.check_empty(application)
+    found += secrets.check_known(application)
     if domain:
         found += _addresses(application, front, domain)
         for name in front:

@@ -14,6 +14,7 @@ from ...module_utils.stackfile.dialect import notes_of, with_notes
 from ...module_utils.stackfile.schema import as_mapping
 from ..stackfile import plain_stacks
 from ..stackfile.env_files import NONE_STORED, Stored
+from . import unbuilt_files
 from .data import OVERRIDE
 from .model import Application, mount_of
 from .override_lists import RULE, OverrideLists
@@ -65,7 +66,10 @@ def read(
     name: str = "",
     stored: Stored = NONE_STORED,
 ) -> plain_stacks.PlainStack:
-    """Return the result of plain_stacks.read, without the mounts for development."""
+    """Return the result of plain_stacks.read, without the mounts for development.
+
+    A service also gets the files of values that its code opens.
+    """
     decided: list[OverrideLists] = []
 
     def set_mounts(paths: Sequence[str], project: Project, values: Mapping[str, str]) -> None:
@@ -81,6 +85,8 @@ def read(
 
     plain = plain_stacks.read(folder, definition, given, name, stored, set_mounts)
     stack = plain.read
+    if not stack.findings:
+        unbuilt_files.mount_opened(plain, stored)
     if decided and not stack.findings:
         notes = notes_of(stack.document)
         for service in notes.keys() & decided[-1].services.keys():

@@ -4,40 +4,22 @@
 
 from __future__ import annotations
 
-import base64
 import os
-import re
-import secrets
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
 from pathlib import Path
 
 from ...module_utils.model.findings import Finding, error
 from ...module_utils.stackfile.definition_data import Definition
-from ...module_utils.stackfile.schema import as_mapping, pairs
+from ...module_utils.stackfile.schema import as_mapping
 from .env_advice import COMMAND, to_set
 from .kinds import is_database
 from .lint import behind
-from .model import Application, Service
+from .model import Application
 from .proxies import proxies_of
-from .secrets import ISSUED, PLACEHOLDER, example_of, holders
+from .secrets import IN_GIT, OWN_KEY, PLACEHOLDER, KnownSecret, holders, known_secrets
 
 RULE = "secret-public"
-# The application chooses these itself. Other empty secrets may only turn a feature off.
-_CERTAIN = re.compile(
-    r"(?:DJANGO_|FLASK_|APP_)?SECRET_KEY(?:_BASE)?|(?:APP|JWT|SIGNING)_KEY"
-    r"|(?:JWT|NEXTAUTH|AUTH|SESSION|COOKIE|APP)_SECRET(?:_KEY)?|\w*(?:ADMIN|SUPERUSER)_PASS(?:WORD)?"
-)
-
-
-@dataclass(frozen=True)
-class KnownSecret:
-    """A service's variable. `reason` completes "it is"."""
-
-    service: Service
-    name: str
-    reason: str
 
 
 def find(application: Application, definition: Definition) -> Iterator[KnownSecret]:
@@ -49,48 +31,23 @@ def find(application: Application, definition: Definition) -> Iterator[KnownSecr
     if not routed:
         services = application.services.values()
         public = {own.name for own in services if any(not port.is_loopback for port in own.ports)}
-    for name in sorted(behind(application, proxies_of(application), public)):
-        if not is_database(application.services[name]):
-            yield from _of_service(application, application.services[name])
-
-
-def _of_service(application: Application, service: Service) -> Iterator[KnownSecret]:
-    values = dict.fromkeys(pairs(service.body.get("environment")), "") | {**service.environment}
-    examples = filter(None, map(example_of, (application.dotenv, *service.env_files)))
-    offered = {
-        value: example.name
-        for example in examples
-        for value in application.pairs_in(example, {}).values()
-    }
-    for name, value in values.items():
-        if not _CERTAIN.fullmatch(name) or ISSUED.search(name) or value.startswith("/"):
-            continue
-        if not value and not (values.get(f"{name}_FILE") or service.built.variables.get(name)):
-            yield KnownSecret(service, name, "empty")
-        elif value and value in offered:
-            yield KnownSecret(service, name, f"the value of {offered[value]}")
-        elif PLACEHOLDER.fullmatch(value):
-            yield KnownSecret(service, name, "a placeholder")
+    public = behind(application, proxies_of(application), public)
+    for known in known_secrets(application):
+        # A password may be that of a database with data, which only the stack's services reach.
+        is_key = OWN_KEY.fullmatch(known.name) or known.name.endswith(("SECRET", "SALT"))
+        is_public = known.service.name in public and not is_database(known.service)
+        if is_key and is_public and known.reason != IN_GIT:
+            yield known
 
 
 def is_repeated(application: Application, known: KnownSecret) -> bool:
     """Return whether another place has the same secret, and may have to change with it."""
-    value = known.service.environment.get(known.name, "")
-    own = application.place_of_variable(known.service, known.name)
-    others = (
-        [holder for holder in holders(application, value) if holder.place != own] if value else []
-    )
+    value = known.value
+    others = [h for h in holders(application, value) if h.place != known.place] if value else []
     # Unrelated secrets often have the same placeholder.
     if PLACEHOLDER.fullmatch(value):
         return any(holder.name == known.name for holder in others)
     return any(value in holder.written or not holder.written for holder in others)
-
-
-def random_value(name: str) -> str:
-    if name == "APP_KEY":  # Laravel takes no other format
-        return f"base64:{base64.b64encode(secrets.token_bytes(32)).decode()}"
-    # Some servers demand several kinds of characters in a password.
-    return f"Aa1-{secrets.token_hex(14)}" if "PASS" in name else secrets.token_hex(32)
 
 
 def check(
@@ -109,9 +66,7 @@ def check(
             service, name = known.service, known.name
             text = f"{name} of the public service {service.name} is {known.reason}, so anybody "
             text += "could log in"
-            edit = f"write ${{{name}}} here, and run `{COMMAND} {name}`"
-            remedy = (
-                f"To give it a long random value, {to_set(application, service, name) or edit}."
-            )
-            errors.append(error(application.place_of_variable(service, name), text, remedy, RULE))
+            edit = f"write `{name}: ${{{name}}}` under `environment`, and run `{COMMAND} {name}`"
+            remedy = f"To give it a random value, {to_set(application, service, name) or edit}."
+            errors.append(error(known.place, text, remedy, RULE))
     return errors

@@ -4,15 +4,16 @@
 
 from __future__ import annotations
 
+import base64
 import os
 import re
-from collections.abc import Iterator, Mapping
+import secrets
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
 from ...module_utils.model.findings import Finding, warning
 from ...module_utils.stackfile.schema import pairs
-from .kinds import is_database
 from .model import Application, Service, place_in
 from .sources import Sources, git_names, mounted_texts
 
@@ -23,25 +24,18 @@ SECRET = re.compile(
 # Another party issues these secrets.
 ISSUED = re.compile(r"(?i)SMTP|MAIL|CLIENT|AWS|S3|LDAP|OAUTH|OIDC|API|STRIPE|CAPTCHA|WEBHOOK|PROXY")
 OFF = ("", "null", "none", "true", "false", "yes", "no", "0", "1")
-# With such a key, anybody can forge a login or read encrypted data.
-_SIGNING = (
-    r"(?:\w+_)?(?:SECRET(?:_?KEY(?:_BASE)?)?|SALT"
-    r"|(?:APP|AUTH|JWT|SESSION|COOKIE|MASTER|SIGNING|ENCRYPTION)_KEYS?)"
+# The application chooses these itself. Another empty secret may only turn a feature off.
+OWN_KEY = re.compile(
+    r"(?:DJANGO_|FLASK_|APP_)?SECRET_KEY(?:_BASE)?|(?:APP|JWT|SIGNING|ENCRYPTION)_KEY"
+    r"|(?:JWT|NEXTAUTH|AUTH|SESSION|COOKIE|APP)_SECRET(?:_KEY)?|\w*(?:ADMIN|SUPERUSER)_PASS(?:WORD)?"
 )
-_NEEDED = re.compile(rf"(?i){_SIGNING}|\w*(?:ADMIN|SUPERUSER|POSTGRES)_PASS(?:WORD)?")
 PLACEHOLDER = re.compile(
     r"(?i).*(?:change.?(?:me|this|it)|replace.?(?:me|with)|insecure).*|example|admin|root|postgres"
     r"|(?:my|your|some|strong|super|not)?[a-z_-]{0,12}(?:password|secret|salt)(?:.?key)?\d{0,4}"
     r"|1234\d*|(.)\1{2,}|<.*>|(?:my|your|dev|test)[a-z_-]*(?:key|token|here)|dev|test|guest|\w+admin"
 )
 _IN_URL = re.compile(r"://[^\s/:@]*:([^@\s/]+)@")
-_IN_CODE = re.compile(
-    rf"(?m)^[ \t]*(?:(?:export |const )*|app\.(?:config\[[\"'])?)((?i:{_SIGNING}))[\"'\]]*"
-    r"(?:: \w+)? *= *[\"'][^\"'\n]+[\"'];?\s*$"
-    rf"|(?:(?i:env)[\w.]*|config)[(\[.][\"']?({_SIGNING})[\"']?[\])]? *(?:,|\|\||\?\?|or)\s*"
-    r"(?:default *= *)?[\"'][^\"'\n]+[\"']"
-)
-_SETTINGS = re.compile(r"(?i)settings|config|constants|auth|security|\b(?:app|main|server|index)\.")
+EMPTY, IN_GIT = "empty", "in a file for git"
 _WORDS = ("example", "sample", "template", "dist")
 
 
@@ -117,134 +111,96 @@ def holders(application: Application, secret: str, in_code: bool = False) -> lis
     return list(dict.fromkeys(found))
 
 
-class _Known:
-    """Tell why others can know a secret."""
+@dataclass(frozen=True)
+class KnownSecret:
+    """A service's variable. `reason` completes "it is", and `place` is FILE:LINE."""
 
-    def __init__(self, application: Application) -> None:
-        self.application, services = application, application.services.values()
-        files = {application.dotenv}
-        for one in services:
-            files |= {*one.env_files, *one.copied_files, *one.mounted_files}
-        self.examples = {
-            secret: example.name
-            for example in filter(None, map(example_of, sorted(files)))
-            for text in application.pairs_in(example, {}).values()
-            for secret in (text, *_IN_URL.findall(text))
-        }
-        self.of_databases = {
-            text for one in filter(is_database, services) for text in one.environment.values()
-        }
-        self._tracked = dict.fromkeys(application.project.texts, True)
+    service: Service
+    name: str
+    value: str
+    reason: str
+    place: str
 
-    def spells(self, place: str, secret: str) -> bool:
-        """Return whether a setting has a secret itself, and not through a variable."""
-        file, _colon, line = place.rpartition(":")
-        lines = self.application.text(Path(file)).splitlines() if line.isdecimal() else []
-        return bool(lines) and secret in "".join(lines[int(line) - 1 : int(line)])
 
-    def reason(self, name: str, secret: str, place: str) -> str:
-        if secret in self.examples:
-            return f"the value of {self.examples[secret]}"
-        if PLACEHOLDER.fullmatch(secret):
-            return "a placeholder"
-        # Only the stack's services reach a database, and a short key may be a name.
-        is_worth = _NEEDED.fullmatch(name) or "PASS" in name or len(secret) >= 16
-        if not is_worth or secret in self.of_databases or not self.spells(place, secret):
-            return ""
-        file = Path(place.rpartition(":")[0])
-        if str(file) not in self._tracked:
-            is_stored = file in self.application.planned
-            self._tracked[str(file)] = not is_stored and bool(git_names(file.parent, "--", file))
-        return "a file for git" if self._tracked[str(file)] else ""
+def known_secrets(application: Application) -> Iterator[KnownSecret]:
+    """Yield the secrets that are empty, an example's, a placeholder, or in git."""
+    files = {application.dotenv}
+    for service in application.services.values():
+        files |= {*service.env_files, *service.copied_files, *service.mounted_files}
+    offered = {
+        secret: f"the value of {example.name}"
+        for example in filter(None, map(example_of, sorted(files)))
+        for text in application.pairs_in(example, {}).values()
+        for secret in (text, *_IN_URL.findall(text))
+    }
+    for service in application.services.values():
+        for name, value in _secrets_of(service):
+            place = application.place_of_variable(service, name)
+            reason = offered.get(value, "") if value else EMPTY
+            if not reason and PLACEHOLDER.fullmatch(value):
+                reason = "a placeholder"
+            if not reason and OWN_KEY.fullmatch(name) and _is_in_git(application, place, value):
+                reason = IN_GIT
+            if reason:
+                yield KnownSecret(service, name, value, reason, place)
 
 
 def _secrets_of(service: Service) -> Iterator[tuple[str, str]]:
-    for name, text in service.environment.items():
-        # A placeholder for another party's secret only leaves a feature off.
-        is_unused = re.search("SMTP|MAIL|STRIPE|CAPTCHA", name) and (
-            PLACEHOLDER.fullmatch(text) or re.search("(?i)password|secret|key", text)
-        )
-        is_secret = SECRET.fullmatch(name) and not text.startswith(("/", "./")) and not is_unused
-        for secret in _IN_URL.findall(text) or ([text] if is_secret else []):
-            yield from [] if secret.lower() in OFF else [(name, secret)]
+    values = dict.fromkeys(pairs(service.body.get("environment")), "") | {**service.environment}
+    for name, text in values.items():
+        if passwords := _IN_URL.findall(text):
+            yield from ((name, password) for password in passwords)
+        elif ISSUED.search(name) or text.startswith(("/", "./")):
+            continue
+        elif text and SECRET.fullmatch(name) and text.lower() not in OFF:
+            yield name, text
+        elif not text and OWN_KEY.fullmatch(name):
+            has_other = values.get(f"{name}_FILE") or service.built.variables.get(name)
+            yield from [] if has_other else [(name, "")]
 
 
-def _in_code(application: Application, service: Service, sources: Sources) -> Iterator[Holder]:
-    """Yield the signing keys in a service's code and Dockerfile that no variable replaces."""
-    if not (service.context and service.dockerfile) or service.body.get("secrets"):
-        return
-    for name, text in service.built.variables.items():
-        line = re.search(rf"(?m)^ENV +{name}\b", recipe := application.text(service.dockerfile))
-        if line and text and re.fullmatch(_SIGNING, name) and name not in service.environment:
-            yield Holder(name, place_in(service.dockerfile, recipe, line.start()))
-    for file, text in sources.matching(_SETTINGS).items():
-        is_other = re.search(r"(?i)dev|local|test", str(file.relative_to(service.context)))
-        for found in () if is_other else _IN_CODE.finditer(text):
-            name = (found[1] or found[2]).upper()
-            if not any(one.endswith(name) for one in service.environment):
-                yield Holder(name, place_in(file, text, found.start()))
+def _spells(application: Application, place: str, value: str) -> bool:
+    """Return whether a setting has a value itself, and not through a variable."""
+    file, _colon, line = place.rpartition(":")
+    lines = application.text(Path(file)).splitlines() if line.isdecimal() else []
+    return bool(lines) and value in "".join(lines[int(line) - 1 : int(line)])
 
 
-def _shown(application: Application, holder: Holder, reason: str = "") -> str:
-    place = os.path.relpath(holder.place, application.folder)
-    return f"{holder.name} ({place}{f', {reason}' if reason else ''})"
-
-
-def check_known(application: Application, built: Mapping[str, Sources]) -> Iterator[Finding]:
-    """Name the secrets that others can know. `built` has the sources of the site's services."""
-    known = _Known(application)
-    found: dict[str, tuple[Holder, str]] = {}
-    for service in application.services.values():
-        for name, secret in _secrets_of(service):
-            holder = Holder(name, application.place_of_variable(service, name))
-            is_better = secret not in found or not known.spells(found[secret][0].place, secret)
-            if is_better and (reason := known.reason(name, secret, holder.place)):
-                found[secret] = holder, reason
-    named = []
-    for secret, (first, reason) in found.items():
-        others = {
-            (one.name, one.place): _shown(application, one)
-            for one in holders(application, secret)
-            if one != first and (secret in one.written or known.spells(one.place, secret))
-        }
-        repeats = f" with the same value in {' and '.join(others.values())}" if others else ""
-        named.append(_shown(application, first, reason) + repeats)
-    in_code = dict.fromkeys(
-        one
-        for name, sources in built.items()
-        for one in _in_code(application, application.services[name], sources)
+def _is_in_git(application: Application, place: str, value: str) -> bool:
+    file = Path(place.rpartition(":")[0])
+    is_listed = str(file) in application.project.texts or git_names(file.parent, "--", file)
+    return (
+        bool(is_listed) and file not in application.planned and _spells(application, place, value)
     )
-    named += [_shown(application, one, "in the code") for one in in_code]
+
+
+def check_known(application: Application) -> Iterator[Finding]:
+    """Name the secrets that others can know, and the commands and files that repeat them."""
+    reasons: dict[tuple[str, str], str] = {}
+    for known in known_secrets(application):
+        if SECRET.fullmatch(known.name) or _spells(application, known.place, known.value):
+            reasons[known.name, known.place] = known.reason
+        for holder in holders(application, known.value) if known.value else ():
+            if known.value in holder.written or _spells(application, holder.place, known.value):
+                reasons.setdefault((holder.name, holder.place), f"the same as {known.name}")
+    named = "; ".join(
+        f"{name} ({os.path.relpath(place, application.folder)}, {reason})"
+        for (name, place), reason in reasons.items()
+    )
+    remedy = (
+        "Give them your own values with `monsterstack env set`, and change every place of one "
+        "value together. A database that exists keeps its old password until you change it there, "
+        "and encrypted data needs its old key."
+    )
     if named:
-        remedy = (
-            "Give them your own values with `monsterstack env set`, and change every place of "
-            "one value together. A database that exists keeps its old password until you change "
-            "it there, and encrypted data needs its old key."
-        )
-        text = f"others can know these secrets: {'; '.join(named)}"
+        text = f"others can know these secrets: {named}"
         yield warning(str(application.paths[0]), text, remedy, "secret-known")
 
 
-def _is_issued(name: str, values: Mapping[str, str]) -> bool:
-    """Return whether a secret belongs to an account elsewhere, which has an ID beside it."""
-    prefix = re.sub(r"(?i)_?SECRET.*", "", name)
-    has_id = any(f"{prefix}_{end}" in values for end in ("ID", "CLIENT_ID", "KEY", "ACCESS_KEY"))
-    return bool(ISSUED.search(name)) or (has_id and prefix not in ("APP", "JWT", "AUTH"))
-
-
-def check_empty(application: Application) -> Iterator[Finding]:
-    """Name the signing keys and administrators' passwords that a service gets without a value."""
-    named: dict[str, str] = {}
-    for service in application.services.values():
-        values = dict.fromkeys(pairs(service.body.get("environment")), "") | {**service.environment}
-        for name, text in values.items():
-            has_other = values.get(f"{name}_FILE") or values.get("POSTGRES_HOST_AUTH_METHOD")
-            if not (text or has_other) and _NEEDED.fullmatch(name) and not _is_issued(name, values):
-                holder = Holder(name, application.place_of_variable(service, name))
-                named.setdefault(name, _shown(application, holder))
-    if named:
-        text = (
-            f"these secrets are empty, so logins may fail or be forged: {', '.join(named.values())}"
-        )
-        remedy = "Give each a random value in the format that the application documents."
-        yield warning(str(application.paths[0]), text, remedy, "secret-empty")
+def random_value(name: str, old: str) -> str:
+    """Return a secret. Some servers demand mixed characters, or their example's length."""
+    if name == "APP_KEY":  # Laravel takes no other format
+        return f"base64:{base64.b64encode(secrets.token_bytes(32)).decode()}"
+    if "PASS" in name.upper():
+        return f"Aa1-{secrets.token_hex(14)}"
+    return secrets.token_hex(16 if len(old) == 32 else 32)

@@ -2,11 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Keep the env files and secrets' files that git ignores out of builds.
 
-`COPY .` would put them into an image, from which a web server may even serve them.
+`COPY .` would put them into an image, from which a web server may even serve them. An application
+that opens such a file gets production's copy as a Swarm secret at the same place.
 """
 
 from __future__ import annotations
 
+import hashlib
 import os
 import posixpath
 import re
@@ -16,23 +18,29 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import cached_property
 from pathlib import Path
+from typing import Any
 
 from ...module_utils.images.build_contexts import ignore_file
 from ...module_utils.images.context_secrets import within
 from ...module_utils.images.dockerignore import ignore_patterns, is_ignored
 from ...module_utils.model.api import Api
 from ...module_utils.model.findings import Finding, error, warning
+from ...module_utils.model.references import image_name
+from ...module_utils.stackfile.objects import SECRET_LIMIT, content_of
 from ...module_utils.stackfile.schema import as_list, as_mapping, pairs
-from ..stackfile import env_text
+from ..stackfile import env_files, env_text
 from ..stackfile.env_files import EnvFile, Stored, kept_from_git
 from ..stackfile.env_text import Format
+from ..stackfile.plain_stacks import PlainStack
 from . import image
 from .model import Service
-from .sources import MOST_BYTES, Sources, head_of
+from .proxies import PROXIES
+from .sources import MOST_BYTES, Sources, git_names, head_of
 
 RULE = "env-built"
 # Bundlers write these variables into the code while the image is built.
 _INLINED = re.compile(r"(?:VITE|REACT_APP|NEXT_PUBLIC)_")
+_INDEXES = ("index.html", "index.htm", "index.php")
 
 
 @dataclass(frozen=True)
@@ -56,9 +64,9 @@ class Build:
         return str(self.options.get("dockerfile_inline") or _text(self._dockerfile))
 
     @cached_property
-    def _copied(self) -> tuple[str, ...]:
+    def _image(self) -> image.Image:
         target, arguments = self.options.get("target") or "", self.options.get("args") or {}
-        return image.read(self._recipe, target, arguments).sources
+        return image.read(self._recipe, target, arguments)
 
     @cached_property
     def _patterns(self) -> tuple[str, ...]:
@@ -67,7 +75,17 @@ class Build:
     @cached_property
     def _code(self) -> str:
         commands = (str(self.body.get(key) or "") for key in ("entrypoint", "command"))
-        return "\n".join([*commands, self._recipe, *Sources(self.context).texts.values()])
+        started = (self._image.entrypoint, self._image.command)
+        return "\n".join([*commands, *started, *Sources(self.context).texts.values()])
+
+    @cached_property
+    def env_paths(self) -> list[Path]:
+        """The env files in the context that git may ignore, at any depth."""
+        ignored = git_names(
+            self.context, "--others", "--ignored", "--exclude-standard", "--directory"
+        )
+        paths = {*self.context.glob(".env"), *self.context.glob(".env.*")}
+        return sorted(paths.union(filter(_is_env_file, (self.context / name for name in ignored))))
 
     def left_out(self, named: Sequence[EnvFile], root: Path) -> dict[str, Format]:
         """Return the formats of the files that stay out, by their paths in the context.
@@ -75,8 +93,8 @@ class Build:
         `named` are the files that the stack reads, and `root` is the project's folder. Raises
         ValueError for an invalid .dockerignore.
         """
-        beside = [*self.context.glob(".env"), *sorted(self.context.glob(".env.*"))]
-        formats = dict.fromkeys(beside, Format.DOTENV) | {file.path: file.format for file in named}
+        formats = dict.fromkeys(self.env_paths, Format.DOTENV)
+        formats |= {file.path: file.format for file in named}
         sent = {
             self.context / relative: (relative, kind)
             for path, kind in formats.items()
@@ -90,10 +108,25 @@ class Build:
         """Return whether COPY, or an exception in .dockerignore, has a file's own name."""
         name = posixpath.basename(relative)
         exceptions = (pattern for pattern in self._patterns if pattern.startswith("!"))
-        return relative in self._copied or any(
+        return relative in self._image.sources or any(
             posixpath.basename(pattern[1:]) == name and not is_ignored(relative, ("**", pattern))
             for pattern in exceptions
         )
+
+    def places_read(self, relative: str) -> list[str]:
+        """Return where the image would have a file that its code opens. Raises ValueError.
+
+        A file among a web server's pages has no such place, because everybody could download it.
+        """
+        places = self._image.places_of(relative)
+        if not places or is_ignored(relative, self._patterns) or self._mounts(relative):
+            return []
+        folders = (self.context / folder for folder in Path(relative).parents)
+        has_pages = any((folder / name).is_file() for folder in folders for name in _INDEXES)
+        if has_pages or PROXIES.fullmatch(image_name(self._image.base)):
+            return []
+        is_loaded = posixpath.basename(relative) == ".env" and "dotenv" in self._code
+        return places if is_loaded or _names(self._code, relative) else []
 
     def check(
         self, relative: str, kind: Format, stored: Stored, is_used: Callable[[str], bool]
@@ -102,12 +135,10 @@ class Build:
 
         `is_used` says whether the stack has another use for a variable.
         """
-        if not self._copies(relative) or (kind.has_variables and self._mounts(relative)):
+        if not self._copies(relative) or self._mounts(relative):
             return
         path = self.context / relative
-        # The secret's own path in a container begins with /run/.
-        mention = rf"""(?<=["'=/ ])(?<!/run/)(?<!/run/secrets/){re.escape(relative)}(?![\w.-])"""
-        is_opened = bool(re.search(mention, self._code))
+        is_opened = _names(f"{self._recipe}\n{self._code}", relative)
         is_loaded = is_opened or "dotenv" in self._code
         lacking = [
             name
@@ -134,12 +165,13 @@ class Build:
 
     def _copies(self, relative: str) -> bool:
         paths = (relative, *map(str, Path(relative).parents))
-        return any(fnmatchcase(path, source) for path in paths for source in self._copied)
+        return any(fnmatchcase(path, source) for path in paths for source in self._image.sources)
 
     def _mounts(self, relative: str) -> bool:
         """Return whether the containers get a file of this name as a config or a secret."""
         mounted = (*as_list(self.body.get("configs")), *as_list(self.body.get("secrets")))
-        targets = (str(as_mapping(entry).get("target") or "") for entry in mounted)
+        targets = [str(as_mapping(entry).get("target") or "") for entry in mounted]
+        targets = [target for target in targets if "/" in target and not target.startswith("/run/")]
         return posixpath.basename(relative) in map(posixpath.basename, targets)
 
     def _lacking(self, path: Path, kind: Format, stored: Stored) -> list[str]:
@@ -155,6 +187,90 @@ class Build:
             if value and name not in arguments and not name.startswith("COMPOSE_")
             if name not in environment or _INLINED.match(name)
         ]
+
+
+def _names(code: str, relative: str) -> bool:
+    """Return whether code names a file. A secret's own path in a container begins with /run/."""
+    mention = rf"""(?<=["'=/ ])(?<!/run/)(?<!/run/secrets/){re.escape(relative)}(?![\w.-])"""
+    return bool(re.search(mention, code))
+
+
+def _is_env_file(path: Path) -> bool:
+    if "env" in re.split(r"[._-]", path.name.lower()) and path.is_file():
+        with suppress(ValueError):
+            return env_text.is_env_file(path.name, _text(path))
+    return False
+
+
+def mount_opened(plain: PlainStack, stored: Stored) -> None:
+    """Give each built service the files of values that its code opens, as secrets."""
+    stack = plain.read
+    services = as_mapping(stack.document.get("services"))
+    for name, options in stack.builds.items():
+        body = as_mapping(services.get(name))
+        build = Build(
+            name, Path(os.path.normpath(plain.beside / options["context"])), options, body
+        )
+        # A worker often runs the image that another service builds.
+        users = [
+            other
+            for other in services.values()
+            if other is body or (body.get("image") and other.get("image") == body["image"])
+        ]
+        with suppress(ValueError):  # the build reports an invalid .dockerignore
+            for file, places in list(_opened(build, plain, stored)):
+                _mount(plain, file, stored.read(file.path), places, users)
+
+
+def _opened(build: Build, plain: PlainStack, stored: Stored) -> Iterator[tuple[EnvFile, list[str]]]:
+    """Yield the opened files that stay out of the build, or of which the vault has a copy."""
+    # A clone has these files only in the vault.
+    in_vault = (Path(os.path.normpath(stored.root / key)) for key in stored.texts)
+    paths = [*build.env_paths, *in_vault]
+    files = {path: env_files.mounted_file(path, stored) for path in paths}
+    files |= {file.path: file for file in plain.env_files}
+    for path, file in sorted(files.items()):
+        has_values = file.format is not Format.TEXT and stored.is_file(path)
+        if has_values and path.is_relative_to(build.context):
+            relative = path.relative_to(build.context).as_posix()
+            places = build.places_read(relative)
+            if places and (stored.has(path) or relative in build.left_out([file], stored.root)):
+                yield file, places
+
+
+def _mount(
+    plain: PlainStack,
+    file: EnvFile,
+    content: bytes,
+    places: Sequence[str],
+    bodies: Sequence[dict[str, Any]],
+) -> None:
+    if not content or len(content) >= SECRET_LIMIT:
+        return  # Swarm rejects such a secret, and `check` reports what the service then lacks
+    stack, path = plain.read, os.path.relpath(file.path, plain.beside)
+    name = f"file-{hashlib.sha256(path.encode()).hexdigest()[:10]}"
+    stack.secrets[name] = content_of(content)
+    stack.document["secrets"] = {**as_mapping(stack.document.get("secrets")), name: {"file": path}}
+    for body in bodies:
+        mounts = as_list(body.get("secrets"))
+        taken = {
+            as_mapping(entry).get("target") for entry in (*mounts, *as_list(body.get("configs")))
+        }
+        added = [{"source": name, "target": place} for place in sorted(set(places) - taken)]
+        body["secrets"] = [*mounts, *added]
+    if file.path not in {known.path for known in plain.value_files}:
+        plain.mounted.append(file)
+
+
+def reads_dotenv(service: Service) -> bool:
+    """Return whether a service gets the .env of its build's context at run time."""
+    if service.context and service.copied_files:
+        options = {"dockerfile": service.dockerfile}
+        with suppress(ValueError):
+            return bool(
+                Build(service.name, service.context, options, service.body).places_read(".env")
+            )
+    return False
 
 
 def built_files(service: Service, root: Path) -> list[Path]:

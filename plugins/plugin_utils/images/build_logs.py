@@ -7,7 +7,7 @@ from __future__ import annotations
 import base64
 
 from ...module_utils.images.supply_order import Order
-from ...module_utils.rollout.task_logs import masked_lines
+from ...module_utils.model.redaction import masked_lines
 
 
 def masked_log(log: str, order: Order) -> str:

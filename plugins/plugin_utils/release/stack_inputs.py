@@ -46,7 +46,9 @@ from ...module_utils.stackfile.conversion import TEMPLATE
 from ...module_utils.stackfile.definition import FILE, VARIABLE, inventory_variable
 from ...module_utils.stackfile.definition_data import SECRET_KEYS, Definition
 from ...module_utils.stackfile.postgres_proxy import PROXY
+from ...module_utils.stackfile.route_values import observed_gateways, without_gateways
 from ...module_utils.stackfile.routes import EDGE, labels_of
+from ...module_utils.stackfile.schema import as_list
 from .. import _compat
 from ..applications import env_advice, on_server, public_secrets, unbuilt_files
 from ..applications import lint as application_lint
@@ -371,6 +373,21 @@ def _read_definition(
     return Definition.of(valid), [one for found in invalid.values() for one in found]
 
 
+def _without_gateways(definition: Definition, variables: Mapping[str, Any]) -> Definition:
+    """Take the addresses from which the nodes' IPv6 clients arrive out of the routes' `allow`."""
+    if not any(route.get("allow") for route in definition.routes):
+        return definition
+    hosts = (variables.get("groups") or {}).get("all") or ()
+    gateways = observed_gateways(variables["hostvars"][host].get(HOST_INFO) or {} for host in hosts)
+    routes = [
+        {**route, "allow": without_gateways(as_list(allow), gateways)}
+        if (allow := route.get("allow"))
+        else route
+        for route in definition.routes
+    ]
+    return replace(definition, routes=routes)
+
+
 def _resolve_stack(
     loader: DataLoader,
     templar: Templar,
@@ -393,6 +410,7 @@ def _resolve_stack(
     described = describe(templar, stack, definition, asked, running, edge)
     derived = [*definition.derived_secrets, *databases.secret_names(definition.databases)]
     described.definition = replace(described.definition, derived_secrets=derived)
+    described.definition = _without_gateways(described.definition, templar.available_variables)
     described.findings += invalid
     given = templar.available_variables.get(inventory_variable(name, "secrets"), {})
     if not isinstance(given, Mapping | str) or (isinstance(given, str) and "{{" not in given):

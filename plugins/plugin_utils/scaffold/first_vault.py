@@ -18,10 +18,11 @@ from ansible.parsing.dataloader import DataLoader
 from ...module_utils.images import build_contexts
 from ...module_utils.stackfile.definition import FILE, VARIABLE
 from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.volumes import local_folder
 from ..applications import on_server, public_secrets
 from ..applications.env_advice import source_of
 from ..applications.model import Application
-from ..applications.secrets import example_of
+from ..applications.secrets import example_of, random_value
 from ..env import encrypted_files, local_edits, stack_vault
 from ..env.stack_vault import StackVault
 from ..stackfile import env_files, env_text
@@ -31,6 +32,10 @@ from ..stackfile.plain_stacks import PlainStack
 from ..stackfile.selection import content_of
 from . import compose_project, project
 from .project import PASSWORD, File, text_or_empty
+
+UNCHECKED = "Keys and passwords inside the code or an image are not checked. Replace them yourself."
+# Imported data has the hash of an administrator's password, or is encrypted with such a key.
+_OF_DATA = re.compile(r"PASS|SALT|ENCRYPTION|APP_KEY")
 
 
 def prepared(vault: StackVault, plain: PlainStack) -> tuple[StackVault, list[str]]:
@@ -90,9 +95,11 @@ def for_new_stack(folder: Path, inventory: Path, stack: str, is_new_project: boo
     vault = StackVault(inventory, stack, plain.value_files, Stored.of(home, {}))
     texts = dict(_first_texts(plain, vault.stored))
     application = Application(compose_project.listed_files(home / FILE))
-    renewed = _renew_known_secrets(texts, application, definition, vault)
+    folders = map(Path, plain.read.data_folders.values())
+    has_data = any(local_folder.content(path).databases for path in folders)
+    renewed = _renew_known_secrets(texts, application, definition, vault, has_data)
     if vault.path.exists() or not texts:
-        return []
+        return [UNCHECKED]
     vault, lines = prepared(replace(vault, project=folder if is_new_project else None), plain)
     vault.store(texts)
     copied = [key for key in texts if (folder / key).exists()]
@@ -106,19 +113,28 @@ def for_new_stack(folder: Path, inventory: Path, stack: str, is_new_project: boo
             f"Production gets random values for {', '.join(renewed)}, which anybody could know. "
             "`monsterstack env list --show-values` prints them."
         )
-    return lines
+    return [*lines, UNCHECKED]
 
 
 def _renew_known_secrets(
-    texts: dict[str, str], application: Application, definition: Definition, vault: StackVault
+    texts: dict[str, str],
+    application: Application,
+    definition: Definition,
+    vault: StackVault,
+    has_data: bool,
 ) -> list[str]:
-    """Put random values into `texts`, and return their names. Raises ValueError."""
+    """Put random values into `texts`, and return their names. Raises ValueError.
+
+    The secrets that a database on this computer may depend on stay, if the stack `has_data`.
+    """
     files, stored = {file.path: file for file in vault.files}, vault.stored
     renewed = {}
     for known in public_secrets.find(application, definition):
+        if has_data and known.value and _OF_DATA.search(known.name):
+            continue
         source = source_of(application, known.service, known.name)
         if source and source.file in files and not public_secrets.is_repeated(application, known):
-            renewed[source] = public_secrets.random_value(known.name)
+            renewed[source] = random_value(known.name, known.value)
     names = []
     for source, value in renewed.items():
         key, file = stored.key(source.file), files[source.file]

@@ -12,7 +12,8 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications im
 PUBLIC = [{"host": "shop.test", "service": "web", "port": 80}]
 CASES = {
     "a placeholder": ({"SECRET_KEY": "changeme"}, PUBLIC, "env set SECRET_KEY`"),
-    "an administrator": ({"GF_ADMIN_PASSWORD": "admin"}, PUBLIC, "${GF_ADMIN_PASSWORD} here"),
+    "an administrator": ({"GF_ADMIN_PASSWORD": "admin"}, PUBLIC, "${GF_ADMIN_PASSWORD}` under"),
+    "another key": ({"ACCESS_TOKEN_SECRET": "changeme"}, PUBLIC, "env set ACCESS_TOKEN_SECRET`"),
     "an unset variable": ({"JWT_SECRET": "${JWT}"}, PUBLIC, "run `monsterstack env set JWT`"),
     "an example's value": ({"APP_KEY": "teapot-signing-words"}, PUBLIC, "env set APP_KEY`"),
     "a published port": ({"SECRET_KEY": ""}, [], "env set SECRET_KEY`"),

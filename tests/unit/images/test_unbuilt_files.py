@@ -4,6 +4,11 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images.resolution import sent_paths
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import on_server
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
 from tests.unit.dialect.test_safe_stacks import describe
 from tests.unit.stackfile.test_stack_folders import write
 
@@ -29,15 +34,25 @@ CASES = {
     "not copied": ({"Dockerfile": "FROM a\nCOPY src /app"}, {}, {}, [], []),
     "mounted": ({}, {"volumes": ["./.env:/app/.env:ro"]}, {}, [], []),
     "for another service": ({}, {}, DATABASE, [], []),
-    "for another service, and loaded": ({"app.py": LOADS}, {}, DATABASE, [], ["error"]),
+    "for another service, and loaded": ({"app.py": LOADS}, {}, DATABASE, [], []),
     "passed and loaded": ({"app.py": LOADS}, PASSED, {}, [], []),
-    "passed and opened": ({"app.py": "open('.env')"}, PASSED, {}, [], ["warning"]),
+    "passed and opened": ({"app.py": "open('.env')"}, PASSED, {}, [], []),
+    "opened among pages": (
+        {"app.py": "open('.env')", "index.html": ""},
+        PASSED,
+        {},
+        [],
+        ["warning"],
+    ),
+    "loaded among pages": ({"app.py": LOADS, "index.php": ""}, {}, {}, [], ["error"]),
+    "in a subfolder": ({"api/.env": "A=1"}, PASSED, {}, [], ["error"]),
+    "with another ending": ({"live.env": "A=1", ".gitignore": "*.env"}, PASSED, {}, [], ["error"]),
     "only process.env": ({"app.js": "const a = process.env;"}, PASSED, {}, [], []),
     "for a bundler": ({".env": "VITE_API=/api"}, PASSED, {}, [], ["error"]),
     "a second env file": ({".env.local": "A=1"}, PASSED, {}, [], ["error"]),
     "another name": ({".env.prod": "A=1"}, {"env_file": [".env", ".env.prod"]}, {}, [], []),
     "a secret": (SECRET | {"app.py": "open('/run/secrets/db')"}, PASSED, {}, [], []),
-    "an opened secret": (SECRET | {"app.py": "open('secrets/db')"}, PASSED, {}, [], ["error"]),
+    "an opened secret": (SECRET | {"app.py": "open('secrets/db')"}, PASSED, {}, [], []),
 }
 
 
@@ -53,7 +68,7 @@ def test_an_ignored_file_stays_out_unless_it_is_listed(tmp_path, files, web, oth
     described = describe(tmp_path / "stacks/shop", definition)
     assert described.findings == []
     paths = sent_paths(tmp_path, withheld=described.definition.build["web"].get("withheld", ()))
-    assert [path for path in paths if path.startswith((".env", "secrets"))] == sent
+    assert [path for path in paths if ".env" in path or path.startswith("secrets")] == sent
     assert [remark.level for remark in described.remarks if remark.rule == "env-built"] == levels
 
 
@@ -64,3 +79,39 @@ def test_a_template_builds_without_an_ignored_dotenv(tmp_path):
     described = describe(tmp_path / "stacks/shop", {"build": build})
     assert described.definition.build["web"]["withheld"] == [".env"]
     assert [remark.rule for remark in described.remarks] == ["env-built"]
+
+
+LIVE = "STRIPE_KEY=for-production\n"
+OPENS = {"app.py": "open('.env.production')"}
+# Each row: files on the disk, the vault's texts, and the files that each service gets.
+OPENED = {
+    "from the disk": ({"app.py": LOADS}, {}, {"/app/.env": FILES[".env"]}),
+    "from the vault": ({"app.py": LOADS}, {".env": LIVE}, {"/app/.env": LIVE}),
+    "in git too": ({"app.py": LOADS, ".gitignore": ""}, {".env": LIVE}, {"/app/.env": LIVE}),
+    "only in git": ({"app.py": LOADS, ".gitignore": ""}, {}, {}),
+    "by its name": (OPENS | {".env.production": LIVE}, {}, {"/app/.env.production": LIVE}),
+    "in a clone": (OPENS, {".env.production": LIVE}, {"/app/.env.production": LIVE}),
+    "not opened": ({}, {".env": LIVE}, {}),
+    "excluded": ({"app.py": LOADS, ".dockerignore": ".env"}, {".env": LIVE}, {}),
+    "among pages": ({"app.py": LOADS, "index.html": ""}, {".env": LIVE}, {}),
+    "in a web server": ({"app.py": LOADS, "Dockerfile": "FROM nginx\nCOPY . /srv"}, {}, {}),
+    "empty": ({"app.py": LOADS}, {".env": ""}, {}),
+}
+
+
+@pytest.mark.parametrize(("files", "vault", "expected"), OPENED.values(), ids=OPENED)
+def test_an_opened_file_arrives_as_a_secret(tmp_path, files, vault, expected):
+    services = {"web": {"build": ".", "image": "shop"}, "worker": {"image": "shop"}}
+    recipe = {"Dockerfile": "FROM python:3\nWORKDIR /app\nCOPY . .\n"}
+    write(
+        tmp_path, FILES | recipe | files | {"compose.yml": yaml.safe_dump({"services": services})}
+    )
+    home = tmp_path / "stacks/shop"
+    home.mkdir(parents=True)
+    definition = Definition(dialect="compose", files=["../../compose.yml"])
+    plain = on_server.read(home, definition, {}, "shop", Stored.of(home, vault))
+    for body in plain.read.document["services"].values():
+        mounts = body.get("secrets", ())
+        assert {use["target"]: plain.read.secrets[use["source"]] for use in mounts} == expected
+    storable = {f"/app/{file.path.name}" for file in plain.value_files}
+    assert storable >= expected.keys()

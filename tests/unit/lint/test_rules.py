@@ -579,7 +579,7 @@ def test_every_rule_has_a_case() -> None:
     elsewhere |= {"route-access"}  # test_lint_labels.py
     # test_init_keeps_data.py, test_init_advice.py, test_init_for_*.py
     elsewhere |= {"mount-data", "mount-dropped", "database-volume", "database-tables"}
-    elsewhere |= {"secret-known", "secret-empty", "env-unread", "env-built", "network-external"}
+    elsewhere |= {"secret-known", "env-unread", "env-built", "network-external"}
     elsewhere |= {"data-abandoned", "database-version"}  # tests/unit/volumes
     elsewhere |= {"env-lost"}  # test_supplied.py
     elsewhere |= {"env-dollar", "env-number"}  # test_typed_values.py

@@ -6,6 +6,7 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import redaction
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.redaction import HIDDEN
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import task_logs, verdict
 from tests.unit.rollout.test_verdict import NODES, NOW, service, task
@@ -67,4 +68,4 @@ def test_a_crash_log_has_no_environment_value(variables, line, expected):
 
 @pytest.mark.parametrize(("truncated", "end"), [(True, HIDDEN), (False, "correct")])
 def test_a_truncated_line_does_not_end_in_a_part_of_a_secret(truncated, end):
-    assert task_logs.masked("is correct", ["correct-horse"], truncated) == f"is {end}"
+    assert redaction.masked("is correct", ["correct-horse"], truncated) == f"is {end}"

@@ -9,8 +9,16 @@ from ansible.template import Templar
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.stacks import (
     without_edge,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import links_of
-from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import conversion, routes
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
+    definition_of,
+    links_of,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.summary import link_lines
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
+    conversion,
+    private_ports,
+    routes,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
@@ -82,6 +90,17 @@ def test_without_the_edge_the_summary_has_a_tunnel(tmp_path):
     assert lines(tmp_path, edge=False)[1].endswith(
         "ssh -N -L 8080:127.0.0.1:8080 -p 2222 ops@192.0.2.1"
     )
+
+
+def test_the_summary_names_the_command_that_reaches_a_closed_port():
+    document = {"services": {"ui": {"image": "ui", "ports": ["8090:80"]}}}
+    document = private_ports.declaring(document, {"ui": []})
+    closed = private_ports.applied(document, private_ports.find(document, {}))
+    definition = Definition.of(DEFINITION | definition_of(closed, {}, "shop", "."))
+    assert link_lines(links_of(definition, False), {}, "m1", {}, "shop") == [
+        "UI: http://localhost:8090/  user admin",
+        "  its port is closed, so first run: monsterstack forward --stack shop ui 8090:80",
+    ]
 
 
 @pytest.mark.parametrize("port", ["8080:80", "8080:80/tcp", 80, {"target": 80, "published": 8080}])
