@@ -30,7 +30,9 @@ __scheduled_jobs_sources:
   - model/modes.py
   - model/networks.py
   - model/node_names.py
+  - model/passwords.py
   - model/placement.py
+  - model/redaction.py
   - model/references.py
   - model/replaced.py
   - model/run_labels.py

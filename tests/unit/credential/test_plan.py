@@ -558,6 +558,7 @@ def test_an_inventory_file_copies_its_credentials_from_the_legacy_folder(
     if not check:
         assert {file.name for file in own.iterdir()} == {
             *FILES,
+            ".gitignore",
             "cluster_id",
             "cluster_hosts",
         }

@@ -36,7 +36,8 @@ def names(cls):
 
 
 def test_every_key_of_the_schema_has_a_field():
-    assert names(Definition) - {"written", "former_repositories", "published"} == set(SCHEMA.keys)
+    derived = {"written", "former_repositories", "published", "closed"}
+    assert names(Definition) - derived == set(SCHEMA.keys)
 
 
 def test_every_key_with_a_field_in_stack_config_is_carried_there():
