@@ -118,7 +118,7 @@ services:
       resources:
         limits: {cpus: "0.10", memory: 32M}
       labels:
-        monsterstack.swarm.deferred: configs.rules@2
+        monsterstack.swarm.deferred: configs.rules@3
         monsterstack.swarm.deferred-while: |
           {average: ${RATE_LIMIT}, burst: ${RATE_BURST}}
           referrerPolicy: "${REFERRER_POLICY}"
@@ -262,7 +262,27 @@ configs:
             rule: PathPrefix(`/.well-known/acme-challenge/`)
             priority: 1500000
             service: acme
+          # Routes are missing while the proxy starts, and until a recovery has released their stack. Clients and
+          # search engines try again after a 503, but take a 404 for final.
+          no-route:
+            entryPoints: [websecure${TRUSTED_PROXIES:+, front}]
+            rule: PathRegexp(`.*`)
+            priority: -1
+            middlewares: &no-route [no-route-mark, no-route-page]
+            service: nobody
+            observability: {metrics: false}
+          # Without the forwarder's route, a proxy in front would be redirected to the URL that it requests.
+          no-forwarder:
+            entryPoints: [web]
+            rule: HeaderRegexp(`X-Forwarded-Proto`, `(?i)^(https|wss)`)
+            priority: 1100000
+            middlewares: *no-route
+            service: nobody
+            observability: {metrics: false}
         services:
+          # Traefik itself responds with 503, because the service `pages` may be starting too.
+          nobody:
+            loadBalancer: {servers: []}
           acme:
             loadBalancer: {servers: [{url: "http://edge_acme:8080"}]}
           pages:
@@ -288,6 +308,11 @@ configs:
                 - edge-errors
                 - edge-retry
                 # {{ end }}
+          # A release's route check reads this header.
+          no-route-mark:
+            headers: {customResponseHeaders: {X-Edge-Route: none}, customRequestHeaders: {X-Edge-Message: ""}}
+          no-route-page:
+            errors: {status: ["503"], service: error-page, query: /}
           edge-limit:
             rateLimit: {average: ${RATE_LIMIT}, burst: ${RATE_BURST}}
           edge-headers:

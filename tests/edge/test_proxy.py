@@ -148,7 +148,7 @@ class Edge:
         """Other routes, until Traefik has read them: /off answers with `off` then.
 
         The file is replaced: written in place, Traefik may read it while it is empty, and
-        answers with 404 for the two seconds that it waits between two readings.
+        answers with 503 for the two seconds that it waits between two readings.
         """
         new = self.routes.parents[1] / "new.yml"
         new.write_text(routes)
@@ -249,7 +249,7 @@ def test_a_route_for_all_names_with_one_part_more(edge: Edge) -> None:
     hosts = {
         "b.preview.example.com": 200,
         "a.preview.example.com": 302,
-        "b.c.preview.example.com": 404,
+        "b.c.preview.example.com": 503,
     }
     assert {host: edge.ask("/", Host=host)[0] for host in hosts} == hosts
 
@@ -410,7 +410,7 @@ REFUSED: dict[str, tuple[str, int]] = {
     "a blank in a name": (f"{POST}Transfer-Encoding : chunked\r\n\r\n{HIDDEN}", 400),
     "an unknown encoding": (f"{POST}Transfer-Encoding: xchunked\r\n\r\n{HIDDEN}", 501),
     "no host": ("GET / HTTP/1.1\r\nConnection: close\r\n\r\n", 400),
-    "another host": ("GET / HTTP/1.1\r\nHost: x.example\r\nConnection: close\r\n\r\n", 404),
+    "another host": ("GET / HTTP/1.1\r\nHost: x.example\r\nConnection: close\r\n\r\n", 503),
     "too many headers": (f"{POST}X: {'x' * 2**17}\r\n\r\n", 431),
 }
 

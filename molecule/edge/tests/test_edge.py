@@ -65,7 +65,7 @@ def test_the_page_by_https_through_the_address_and_each_node():
         answer = ask(address)
         assert (answer.status, answer.read()) == (200, b"hello")
         assert answer.headers["X-Content-Type-Options"] == "nosniff"
-    assert ask(host="elsewhere.example").status == 404
+    assert ask(host="elsewhere.example").status == 503
 
 
 def test_an_applications_502_arrives_with_its_headers_after_one_call(undo):

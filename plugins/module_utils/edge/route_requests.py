@@ -72,6 +72,11 @@ class Response:
         return is_own or (self.status in (502, 504) and self.is_edge_page)
 
     @property
+    def lacks_route(self) -> bool:
+        """Whether it is from the router no-route in stacks/edge/docker-stack.yml."""
+        return self.status == 503 and self.headers.get("x-edge-route") == "none"
+
+    @property
     def may_lack_route(self) -> bool:
         """Whether it is Traefik's 404. Go programs send the same, but the edge adds headers."""
         added = {"x-frame-options", "referrer-policy"} & set(self.headers)
@@ -284,7 +289,7 @@ def _is_turned_away(response: Response, route: Route) -> bool:
     """Return whether the edge may have responded in place of the service."""
     return (
         response.status in (401, 403, 429)
-        or (response.status == 503 and response.is_edge_page)
+        or (response.status == 503 and response.is_edge_page and not response.lacks_route)
         or (route.has_login and bool(response.location))
         or response.may_lack_route
     )
@@ -316,6 +321,8 @@ def _followed(
             text = error if isinstance(error, OSError) else "its response is not HTTP"
             detail = waited if isinstance(error, socket.timeout) else str(text)
             return replace(result, state=State.UNREACHABLE, status=0, detail=detail)
+        if response.lacks_route:
+            return replace(result, state=State.NO_ROUTE, status=response.status)
         result = replace(result, state=_state(response, serving), status=response.status)
         if response.is_unanswered:
             return replace(result, detail=f"clients get {response.status}")

@@ -67,7 +67,7 @@ def problem(result: RouteResult) -> str:
         State.LOCAL_REDIRECT: f"{service} redirects clients to {detail}",
         State.SERVER_ERROR: f"{service} responds with {result.status}",
         State.UNREACHABLE: f"the edge cannot reach {service}: {detail}",
-        State.NO_ROUTE: "the edge has not taken the route, and responds with 404",
+        State.NO_ROUTE: f"the edge has not taken the route, and responds with {result.status}",
         State.EDGE_DOWN: "no proxy of the edge runs",
         State.UNCHECKED: f"not checked: {detail}",
     }[result.state]
