@@ -210,3 +210,10 @@ def rejection(protection: Protection, is_set: bool) -> Finding:
         line = f"{protection.key or protection.variable}: {protection.off}"
         wish = f"To do it on purpose, add this to {place}: {line}"
     return error(protection.setting, text, f"Get the newest commit (git pull). {wish}", CHECK)
+
+
+def undecided(protection: Protection, cause: str) -> Finding:
+    """Return the error for a checkout whose history git cannot read."""
+    text = f"this run would {protection.effect}, and git cannot tell if the checkout is older"
+    remedy = f"Correct that. If the checkout is right, add -e skip_checks={CHECK} once."
+    return error(protection.setting, f"{text} ({cause})", remedy, CHECK)

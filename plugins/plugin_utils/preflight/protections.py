@@ -13,6 +13,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+import yaml
 from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.engine.private_files import ensure
@@ -27,6 +28,7 @@ from ...module_utils.protections.settings import (
     Protection,
     backup_commands,
     rejection,
+    undecided,
 )
 from ...module_utils.stackfile import objects
 from ...module_utils.stackfile.definition import FILE
@@ -36,6 +38,7 @@ from ..backup.setup import FOR_POSTGRES
 from ..databases import postgres
 from ..release import stack_reader
 from ..runtime import ignored_folders
+from ..runtime.git import GitError
 from ..runtime.tags import selects
 from ..runtime.variables import Variables
 from ..runtime.vocabulary import COLLECTION
@@ -44,7 +47,7 @@ from ..stackfile.selection import content_of
 from . import recoveries
 from .context import Context
 from .projects import Projects
-from .setting_history import Keys, Setting, SettingHistory
+from .setting_history import Keys, Setting, SettingHistory, histories_of
 from .skip_checks import skip_checks
 
 # The values of this checkout's last run, for settings that git never had. No clone gets the file.
@@ -77,15 +80,11 @@ class Protections:
             protection, in_force = wish.protection, self._in_force(wish)
             if not (in_force and protection.measure.weakens(in_force["value"], wish.value)):
                 self._remember(wish)
-            elif self._is_deliberate(wish, in_force):
-                # The last value justifies a repetition of this run, but no later removal.
-                last = self._last.setdefault(self._key(wish), {"value": wish.value})
-                if last.get("ends") not in (None, in_force["stamp"]):
-                    last["value"] = last["next"]
-                last |= {"ends": in_force["stamp"], "next": wish.value}
-                found.append(notice(protection.setting, f"this run will {protection.effect}"))
             else:
-                found.append(rejection(protection, wish.is_set))
+                try:
+                    found.append(self._judge(wish, in_force))
+                except GitError as problem:
+                    found.append(undecided(protection, str(problem)))
         names = skip_checks(self._values.templar, self._values.raw) if found else ()
         return skipped(dict.fromkeys(found), names)
 
@@ -102,6 +101,17 @@ class Protections:
         for host in self._context.run.nodes:
             self._remember(Wish(protection, host, protection.measure.read(repository), True))
         self.save()
+
+    def _judge(self, wish: Wish, in_force: Mapping[str, Any]) -> Finding:
+        """Return the finding about a weaker setting. Raises GitError."""
+        if not self._is_deliberate(wish, in_force):
+            return rejection(wish.protection, wish.is_set)
+        # The last value justifies a repetition of this run, but no later removal.
+        last = self._last.setdefault(self._key(wish), {"value": wish.value})
+        if last.get("ends") not in (None, in_force["stamp"]):
+            last["value"] = last["next"]
+        last |= {"ends": in_force["stamp"], "next": wish.value}
+        return notice(wish.protection.setting, f"this run will {wish.protection.effect}")
 
     def _wishes(self) -> Iterator[Wish]:
         context = self._context
@@ -203,7 +213,7 @@ class Protections:
         protection, setting, histories = wish.protection, self._setting(wish), self._histories
         if protection.stack:
             definition = Path(self._context.stacks[protection.stack]["folder"], FILE)
-            histories = [SettingHistory(self._loader, definition)]
+            histories = histories_of(self._loader, definition)
         typed = wish.is_set and protection.variable in _compat.extra_variables()
         # A value outside the inventory's files has no history, and is taken at its word.
         if typed or (wish.is_set and not any(one.has(setting) for one in histories)):
@@ -234,11 +244,14 @@ class Protections:
                 return keys[-1] in names or (keys[-1] == protection.key and bool(holders & {*keys}))
             return keys[-1] in (protection.variable, *names)
 
-        return Setting(matches, wish.host, ["all", *own.get("group_names", ())])
+        read, off = protection.measure.read, protection.off
+        is_off = bool(off) and wish.value == read(yaml.safe_load(off))
+        return Setting(matches, wish.host, ["all", *own.get("group_names", ())], is_off)
 
     @cached_property
     def _histories(self) -> list[SettingHistory]:
-        return [SettingHistory(self._loader, Path(s)) for s in self._sources if Path(s).exists()]
+        sources = filter(Path.exists, map(Path, self._sources))
+        return [history for source in sources for history in histories_of(self._loader, source)]
 
     @cached_property
     def _last(self) -> dict[str, dict[str, Any]]:

@@ -14,6 +14,7 @@ import tempfile
 import time
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 
 from ansible.errors import AnsibleError
@@ -22,6 +23,7 @@ from ansible.parsing.dataloader import DataLoader
 from ..runtime import git
 
 MOST_COMMITS = 200
+FILE_MODES = ("100644", "100755")  # the others are links and submodules
 VARIABLES = ("group_vars", "host_vars")
 ENDINGS = re.compile(r"\.(ya?ml|json)$")
 INI_VALUE = re.compile(r"""(\w+)[ \t]*=[ \t]*("[^"\n]*"|'[^'\n]*'|[\[{].*|\S*)""")
@@ -33,22 +35,47 @@ Entries = dict[str, list[str]]
 
 @dataclass(frozen=True)
 class Setting:
-    """A setting of one host. `matches` takes the keys that lead to a value in a file."""
+    """A setting of one host. `matches` takes the keys that lead to a value in a file.
+
+    `is_off` says that it has the value that ends its protection.
+    """
 
     matches: Callable[[Keys], bool]
     host: str
     groups: Collection[str]
+    is_off: bool = False
+
+
+def histories_of(loader: DataLoader, source: Path) -> list[SettingHistory]:
+    """Return the history of a source, and one for each link in it: git stores only the link."""
+    histories, seen = [SettingHistory(loader, source)], {source.absolute()}
+    for history in histories:
+        for name, target in history.links():
+            if target not in seen:
+                seen.add(target)
+                histories.append(SettingHistory(loader, target, name))
+    return histories
 
 
 class SettingHistory:
-    """One inventory source, a file or a folder, with its group_vars and host_vars."""
+    """One inventory source, a file or a folder, with its group_vars and host_vars.
 
-    def __init__(self, loader: DataLoader, source: Path) -> None:
-        self._loader = loader
+    With `link`, the source is the target of the inventory's link of that name. The methods that
+    read the history raise GitError.
+    """
+
+    def __init__(self, loader: DataLoader, source: Path, link: str = "") -> None:
+        self._loader, self._link = loader, link
         self._folder = source if source.is_dir() else source.parent
-        self._paths = ["."] if source.is_dir() else [source.name, *VARIABLES]
+        self._paths = ["."] if source.is_dir() else [source.name, *(() if link else VARIABLES)]
         self._loaded: dict[bytes, object] = {}
         self._blobs: dict[str, bytes] = {}
+
+    def links(self) -> Iterator[tuple[str, Path]]:
+        """Yield the inventory's name and the target of each symbolic link."""
+        for name, path in self._files().items():
+            if path.is_symlink() and path.exists():
+                yield self._inventory_name(name), path.resolve()
 
     def has(self, setting: Setting) -> bool:
         return bool(self._on_disk(setting))
@@ -70,7 +97,9 @@ class SettingHistory:
                 return True
             if made < int(since):
                 return False
-        # The first commit has added the setting. That is all that a shallow clone knows.
+        # The first commit has added the setting, unless the history is cut off there.
+        if committed and not setting.is_off and git.is_shallow(self._folder):
+            raise git.GitError("the clone is shallow; git fetch --unshallow completes it")
         return bool(committed) and len(commits) < MOST_COMMITS
 
     def differs_elsewhere(self, setting: Setting) -> bool:
@@ -82,30 +111,52 @@ class SettingHistory:
     def _commits(self, *revisions: str) -> Iterator[tuple[str, int]]:
         """Yield the commits that change the inventory with their times, newest first."""
         options = ("--timestamp", f"--max-count={MOST_COMMITS}", *revisions, "--", *self._paths)
-        for line in git.text(self._folder, "rev-list", *options).splitlines():
+        for line in self._git("rev-list", *options).splitlines():
             made, commit = line.split()
             yield commit, int(made)
+
+    @cached_property
+    def _has_commits(self) -> bool:
+        return git.has_commits(self._folder)
+
+    def _git(self, *words: str) -> str:
+        return os.fsdecode(git.output(self._folder, *words)) if self._has_commits else ""
+
+    def _inventory_name(self, name: str) -> str:
+        """Return the path by which Ansible finds a file."""
+        if not self._link:
+            return name
+        return f"{self._link}/{name}" if self._paths == ["."] else self._link
 
     def _modified(self, name: str) -> float:
         file = self._folder / name
         return file.stat().st_mtime if file.exists() else time.time()
 
-    def _on_disk(self, setting: Setting) -> Entries:
-        files = [self._folder / name for name in self._paths]
-        for top in list(files):
-            for folder, folders, names in os.walk(top, followlinks=True):
+    def _files(self) -> dict[str, Path]:
+        """Return the source's files, folders and links by name, without following the links."""
+        files = [self._folder / name for name in self._paths if name != "."]
+        tops = [path for path in files if not path.is_symlink()] if files else [self._folder]
+        for top in tops:
+            for folder, folders, names in os.walk(top):
                 folders[:] = [name for name in folders if not name.startswith(".")]
-                files += [Path(folder, name) for name in names]
-        by_name = {str(file.relative_to(self._folder)): file for file in files if file.is_file()}
-        read = {n: file.read_bytes() for n, file in by_name.items() if _applies(n, setting)}
+                files += [Path(folder, name) for name in (*names, *folders)]
+        return {str(file.relative_to(self._folder)): file for file in files}
+
+    def _on_disk(self, setting: Setting) -> Entries:
+        read = {
+            name: file.read_bytes()
+            for name, file in self._files().items()
+            if file.is_file() and not file.is_symlink()
+            if _applies(self._inventory_name(name), setting)
+        }
         return self._entries(read, setting)
 
     def _at(self, commit: str, setting: Setting) -> Entries:
         contents = {}
-        listing = git.text(self._folder, "ls-tree", "-r", "-z", commit, "--", *self._paths)
+        listing = self._git("ls-tree", "-r", "-z", commit, "--", *self._paths)
         for line in filter(None, listing.split("\0")):
             head, _tab, name = line.partition("\t")
-            if _applies(name, setting):
+            if head.startswith(FILE_MODES) and _applies(self._inventory_name(name), setting):
                 if (blob := head.split()[2]) not in self._blobs:
                     self._blobs[blob] = git.output(self._folder, "cat-file", "blob", blob)
                 contents[name] = self._blobs[blob]

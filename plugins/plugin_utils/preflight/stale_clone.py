@@ -26,8 +26,15 @@ def check(display: Display, context: Context) -> list[Finding]:
     commit = (values.get("guard_running", {}).get("current") or {}).get("commit")
     if not commit or context.from_record or is_return(values) or _is_preview(context):
         return []
-    relation = git.relation(context.inputs["folder"], commit)
     running = f"the commit {commit[:12]}, from which the running release was made"
+    problem = f"this checkout lacks {running}, so this release may undo newer work"
+    remedy = REMEDY
+    try:
+        relation = git.relation(context.inputs["folder"], commit)
+    except git.GitError as failure:
+        relation = git.Relation.UNKNOWN if "pipeline_number" in values else git.Relation.LACKS
+        problem = f"git cannot tell whether this checkout has {running} ({failure})"
+        remedy = f"Correct that, or add -e skip_checks={CHECK}."
     if relation is git.Relation.UNKNOWN:
         text = f"stack {stack}: without a full git clone, it is unknown whether you have {running}."
         if "pipeline_number" in values:  # that number rejects an older pipeline instead
@@ -36,9 +43,8 @@ def check(display: Display, context: Context) -> list[Finding]:
             display.warning(text)
     if relation is not git.Relation.LACKS:
         return []
-    problem = f"this checkout lacks {running}, so this release may undo newer work"
     names = skip_checks(values.templar, values.raw)
-    (finding,) = skipped([error(f"stack {stack}", problem, REMEDY, CHECK)], names)
+    (finding,) = skipped([error(f"stack {stack}", problem, remedy, CHECK)], names)
     if finding.level != Level.ERROR:
         display.warning(as_typed(str(finding)))
         return []

@@ -1,15 +1,19 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read a project's git history. Without git or a repository, every answer is empty."""
+"""Read a project's git history. Without a repository, every answer is empty."""
 
 from __future__ import annotations
 
 import os
 import subprocess
+from contextlib import suppress
 from enum import Enum
 from pathlib import Path
 
 from .vocabulary import COLLECTION
+
+# Git sets these for a hook, with paths that fit only the hook's folder.
+OF_HOOKS = ("GIT_DIR", "GIT_WORK_TREE")
 
 
 class Relation(Enum):
@@ -20,20 +24,42 @@ class Relation(Enum):
     UNKNOWN = "unknown"
 
 
+class GitError(Exception):
+    """Git cannot read a repository's history. The text says why."""
+
+
 def output(folder: str | Path, *words: str) -> bytes:
-    """Return the output of a git command, or nothing if it fails."""
+    """Return the output of a git command. Raises GitError."""
     command = ["git", "--literal-pathspecs", "-C", str(folder), *words]
+    variables = {name: value for name, value in os.environ.items() if name not in OF_HOOKS}
     # A partial clone would fetch a missing object, and might ask for a password.
-    variables = os.environ | {"GIT_NO_LAZY_FETCH": "1", "GIT_TERMINAL_PROMPT": "0"}
+    variables |= {"GIT_NO_LAZY_FETCH": "1", "GIT_TERMINAL_PROMPT": "0"}
     try:
         done = subprocess.run(command, input=b"", env=variables, capture_output=True, check=False)
-    except OSError:
-        return b""
-    return b"" if done.returncode else done.stdout
+    except OSError as problem:
+        raise GitError(f"git cannot be run: {problem.strerror}") from problem
+    if done.returncode:
+        raise GitError(" ".join(os.fsdecode(done.stderr).split()))
+    return done.stdout
 
 
 def text(folder: str | Path, *words: str) -> str:
-    return os.fsdecode(output(folder, *words)).strip()
+    """Return the output of a git command, or nothing if it fails."""
+    with suppress(GitError):
+        return os.fsdecode(output(folder, *words)).strip()
+    return ""
+
+
+def has_commits(folder: str | Path) -> bool:
+    """Return whether a folder is in a repository with a commit. Raises GitError."""
+    real = Path(folder).resolve()
+    if not any((above / ".git").exists() for above in (real, *real.parents)):
+        return False
+    return bool(output(folder, "rev-list", "--max-count=1", "--ignore-missing", "HEAD", "--"))
+
+
+def is_shallow(folder: str | Path) -> bool:
+    return text(folder, "rev-parse", "--is-shallow-repository") == "true"
 
 
 def head(stack_folder: str) -> str:
@@ -42,9 +68,12 @@ def head(stack_folder: str) -> str:
 
 
 def relation(stack_folder: str, commit: str) -> Relation:
-    """Return whether a stack's checkout has a commit, or its amended, rebased or squashed form."""
+    """Return whether a stack's checkout has a commit, or its amended, rebased or squashed form.
+
+    Raises GitError.
+    """
     folder, own = _project(stack_folder), head(stack_folder)
-    if not (own and commit.isalnum()):
+    if not (has_commits(folder) and commit.isalnum()):
         return Relation.UNKNOWN
     base = text(folder, "merge-base", own, commit)
     if base == commit:
@@ -55,8 +84,7 @@ def relation(stack_folder: str, commit: str) -> Relation:
         folder, commit
     ):
         return Relation.HAS
-    is_complete = text(folder, "rev-parse", "--is-shallow-repository") == "false"
-    return Relation.LACKS if base or is_complete else Relation.UNKNOWN
+    return Relation.LACKS if base or not is_shallow(folder) else Relation.UNKNOWN
 
 
 def _is_rewritten(folder: str, commit: str) -> bool:

@@ -335,3 +335,53 @@ def test_a_rollback_records_the_commit_that_it_returns_to():
     assert record(3, second)["commit"] == "b"
     assert history.placed(record(3, second, commit="c"), [second, first], 1)["commit"] == "a"
     assert history.known_as(record(3, second, commit="c"), [second, first]) == second
+
+
+KEEP = "volume_backup_keep"
+SHORT, LONG = {BACKUPS: "/mnt/b", KEEP: {"daily": 7}}, {KEEP: {"daily": 90}}
+
+
+def test_a_checkout_that_git_cannot_read_is_rejected(checkout, monkeypatch):
+    checkout.commit(SHORT, BEFORE)
+    os.utime(checkout.folder / ALL)  # as after git clone
+    monkeypatch.setenv("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1")
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", os.devnull)
+    monkeypatch.setenv("GIT_CONFIG_SYSTEM", os.devnull)
+    assert checkout.apply(LONG) == [KEEP]
+    assert checkout.apply(LONG, skip_checks="older-checkout") == []
+
+
+def test_a_repository_without_commits_counts_as_none(checkout):
+    checkout.git("init", "--quiet")
+    checkout.write(ALL, SHORT)
+    assert checkout.apply(LONG) == []
+
+
+def test_an_old_checkout_is_rejected_in_a_hook(checkout, monkeypatch):
+    checkout.commit(SHORT, BEFORE)
+    os.utime(checkout.folder / ALL)
+    monkeypatch.setenv("GIT_DIR", ".git")
+    assert checkout.apply(LONG) == [KEEP]
+
+
+@pytest.mark.parametrize("link", ["inventory/group_vars", "inventory/group_vars/all", ALL])
+def test_the_history_of_a_links_target_decides(checkout, link):
+    real = ALL.replace(link, "shared")
+    (checkout.folder / link).parent.mkdir(parents=True, exist_ok=True)
+    (checkout.folder / link).symlink_to(checkout.folder / "shared")
+    checkout.commit(SHORT, BEFORE, real)
+    os.utime(checkout.folder / real)
+    assert checkout.apply(LONG) == [KEEP]
+    checkout.commit(SHORT | {KEEP: {"daily": 8}}, AFTER, real)
+    assert checkout.apply(LONG) == []
+
+
+@pytest.mark.parametrize(
+    ("content", "in_force", "rejected"), [(SHORT, LONG, [KEEP]), (OFF, ON, [])]
+)
+def test_a_shallow_clone_proves_only_the_off_value(checkout, tmp_path, content, in_force, rejected):
+    checkout.commit(content, BEFORE)
+    checkout.commit(content | OTHER, AFTER)
+    checkout.git("clone", "--quiet", "--depth=1", f"file://{checkout.folder}", tmp_path / "shallow")
+    checkout.folder = tmp_path / "shallow"
+    assert checkout.apply(in_force) == rejected

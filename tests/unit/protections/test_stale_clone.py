@@ -71,6 +71,12 @@ def test_a_shallow_clone_and_a_folder_without_git_cannot_tell(clone, tmp_path):
         assert git.relation(str(folder), clone.running).value == "unknown"
 
 
+def test_a_damaged_repository_is_an_error_with_gits_message(clone):
+    (clone.folder / ".git/config").write_text("[")
+    with pytest.raises(git.GitError, match="config"):
+        relation(clone)
+
+
 def deploy(folder, monkeypatch, *words):
     current = {**recordings.RUNNING["current"], "commit": UNSEEN}
     monkeypatch.setitem(recordings.RUNNING, "current", current)
