@@ -45,7 +45,10 @@ class ActionModule(ControllerAction):
                 self._open({**variables, "playbook_dir": str(COLLECTION / "playbooks")})
                 with stack_vault.locked(self._values.stored.root):
                     response = self._respond(request)
-            except (AnsibleError, OSError, ValueError) as problem:
+            except OSError as problem:
+                named = problem.filename and f"{problem.filename}: {problem.strerror}."
+                response = Response(error=named or str(problem))
+            except (AnsibleError, ValueError) as problem:
                 response = Response(error=as_typed(str(getattr(problem, "message", problem))))
             print(json.dumps(asdict(response)), file=stream)
         return {"changed": False}

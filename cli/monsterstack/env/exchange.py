@@ -24,6 +24,8 @@ from ..access import Access
 from ..collection import BUNDLED, Invocation
 from ..project import Project
 
+KILLED_WORKER = "A worker was found in a dead state"  # Ansible's own words
+
 
 @dataclass(frozen=True)
 class Exchange:
@@ -56,6 +58,8 @@ class Exchange:
             if not line:
                 output.seek(0)
                 text = output.read().strip()
+                if process.returncode < 0 or KILLED_WORKER in text:
+                    raise click.ClickException("Ansible was killed. Run this again.")
                 raise click.ClickException(f"Ansible cannot read the project:\n{text}")
         return Response(**json.loads(line))
 

@@ -26,11 +26,13 @@ from ..model.subnets import NETWORK_REMEDY, POOL_REMEDY, Pool, Subnet, Use, capa
 from ..stackfile import compose, compose_values
 from ..stackfile.compose import Service
 from ..stackfile.mounts import volume_name
+from ..stackfile.schema import pairs
 
 Body = Mapping[str, Any]
 Problems = Iterator[tuple[str, str]]  # (problem, remedy)
 
 MIB = 2**20
+VARIABLE_BYTES = 128 * 2**10  # MAX_ARG_STRLEN of execve(2), for NAME=VALUE and its null byte
 NAMESPACE = "com.docker.stack.namespace"
 INGRESS = "ingress"
 # capabilities(7), signal(7) and getrlimit(2) of Linux, whatever system the controller has.
@@ -109,6 +111,7 @@ def check(
         internal = _found("spec-rejected", where, _spec_limits(service))
         if service.replicas:
             found += _found("task-rejected", where, _container(body))
+            found += _found("task-rejected", where, long_variables(body))
             found += _found("task-rejected", where, _mounts(stack, service, body))
             internal += _found("task-rejected", where, _engine_limits(stack, service, body))
             found += _cpus(stack, service)
@@ -207,6 +210,16 @@ def _container(body: Body) -> Problems:
         yield "an entry of extra_hosts has no IP address", "Write NAME:ADDRESS."
     if not all(map(_is_address, _texts(body.get("dns")))):
         yield "an entry of dns is not an IP address", "Write the server's address."
+
+
+def long_variables(body: Body) -> Problems:
+    """Yield the variables with which Linux starts no program."""
+    for name, value in pairs(body.get("environment")).items():
+        # The stack file has each dollar sign of a value twice.
+        entry = f"{name}={value}".replace("$$", "$")
+        if len(entry.encode(errors="replace")) >= VARIABLE_BYTES:
+            text = f"its variable {name} has 128 KiB or more, and Linux starts no program with that"
+            yield text, "Pass the value as a secret or a config."
 
 
 def _engine_limits(stack: _Stack, service: Service, body: Body) -> Problems:

@@ -11,11 +11,13 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ...module_utils.lint.swarmkit import long_variables
 from ...module_utils.model.redaction import HIDDEN, SHORTEST_ALONE
 from ...module_utils.release.values_only import without_values
 from ...module_utils.stackfile.definition import inventory_variable
 from ...module_utils.stackfile.definition_data import ENV
 from ...module_utils.stackfile.dotenv import Entry
+from ...module_utils.stackfile.schema import as_mapping
 from ..stackfile import env_files, env_text
 from ..stackfile.env_files import Stored
 from ..stackfile.env_text import Format
@@ -202,8 +204,8 @@ class Values:
     def _checked(self, change: Change, names: list[str]) -> Change:
         """Drop the unchanged files, reject new errors, and add the warnings about `names`."""
         change.texts = {key: text for key, text in change.texts.items() if text != self.text(key)}
-        if not self.plain.read.findings and (found := self._render(change.texts).read.findings):
-            raise ValueError("\n".join(["A release would fail:", *map(str, found)]))
+        if not _problems(self.plain) and (found := _problems(self._render(change.texts))):
+            raise ValueError("\n".join(["A release would fail:", *found]))
         for name in names:
             change.warnings += [self._overridden(name)] if name in self.given else []
             with suppress(ValueError):  # another file is invalid
@@ -226,6 +228,16 @@ class Values:
             repeats = any(len(one) >= SHORTEST_ALONE and one in (entry.value or "") for one in old)
             if repeats and not is_replaced:
                 yield f"{entry.name} ({key})"
+
+
+def _problems(plain: PlainStack) -> list[str]:
+    """Return why a release of these values would fail."""
+    too_long = [
+        f"service {name}: {text}. {remedy}"
+        for name, body in as_mapping(plain.read.document.get("services")).items()
+        for text, remedy in long_variables(as_mapping(body))
+    ]
+    return [*map(str, plain.read.findings), *too_long]
 
 
 def _released(plain: PlainStack) -> object:

@@ -129,7 +129,7 @@ def bytes_of(file: Path) -> bytes:
         content = opened.read(yaml_parser.MAX_BYTES + 1)
     if len(content) > yaml_parser.MAX_BYTES:
         limit = f"it is larger than the limit of {yaml_parser.MAX_BYTES // 2**20} MiB"
-        raise OSError(errno.EFBIG, limit)
+        raise OSError(errno.EFBIG, limit, str(file))
     return content
 
 

@@ -91,3 +91,10 @@ def test_values_are_listed_only_on_request(values):
     assert SECRET not in masked
     assert "MOUNTED=*" in masked
     assert f"KEY={SECRET}" in shown
+
+
+def test_a_variable_that_no_program_can_start_with_is_rejected(values):
+    assert values.set({"NEW": "$" * (2**17 - 5)}, "").texts
+    with pytest.raises(ValueError, match="its variable NEW has 128 KiB") as rejected:
+        values.set({"NEW": "z" * (2**17 - 4)}, "")
+    assert "zz" not in str(rejected.value)

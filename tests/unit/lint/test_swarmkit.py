@@ -114,6 +114,7 @@ SERVICES = {
         limits("cpus: '0.005'"),
         limits("cpus: '2.5'"),
         "working_dir: app",
+        f"environment: [A={'a' * (2**17 - 2)}]",
         f"hostname: {'a' * 65}",
         "isolation: process",
         "stop_signal: SIGFOO",
