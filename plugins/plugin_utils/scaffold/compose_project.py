@@ -220,7 +220,8 @@ def _around(
     # An edit of a stack's files then causes no build. An existing folder may be the application's,
     # or part of a running image.
     stacks = [] if os.path.lexists(folder / "stacks") else ["/stacks/"]
-    docker_ignored = _docker_ignored(folder, paths, *stacks)
+    composed = (os.path.relpath(path, folder) for path in paths if not _is_built_in(path, app))
+    docker_ignored = _docker_ignored(folder, paths, *stacks, *composed)
     if foreign := _foreign_env_files(folder, source, app):
         docker_ignored.setdefault(folder / ".dockerignore", []).extend(foreign)
     plan = Plan(files, ignored, lines, override.findings, docker_ignored, stack)
@@ -325,6 +326,12 @@ def _validate(home: Path, paths: Sequence[Path], override: str, given: Mapping[s
                 f"{problem}\nIf {paths[-1].name} is only for development, name the other files "
                 "with -e compose_file=FILE."
             ) from None
+
+
+def _is_built_in(file: Path, app: Application) -> bool:
+    """Return whether a Dockerfile names a file."""
+    recipes = (service.dockerfile for service in app.services.values() if service.dockerfile)
+    return any(file.name in text_or_empty(recipe) for recipe in recipes)
 
 
 def _docker_ignored(folder: Path, paths: Sequence[Path], *more: str) -> dict[Path, list[str]]:

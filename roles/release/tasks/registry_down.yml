@@ -10,7 +10,8 @@
       - >-
         Start that node. To ship a fix without it, set registry_mode: external, registry_host, registry_path, registry_user and
         registry_password in the inventory, and repeat this command (docs/install.md, Hosted registries). A rollback works without the
-        registry, and so does a release with -e pull=false that builds nothing.
+        registry, and so does a release with -e pull=false that builds nothing. An edit of a Compose file causes a build unless
+        .dockerignore has listed it; make that edit in the stack's compose.server.yml instead.
   vars:
     __release_hosted: "{{ __inputs.images | dict2items | selectattr('value', 'match', __run.registry | regex_escape) | map(attribute='key') }}"
     __release_wanted: "{{ __inputs.unknown | select('in', __inputs.build | list + __release_hosted) }}"

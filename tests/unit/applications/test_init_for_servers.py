@@ -386,8 +386,15 @@ def test_init_adds_secret_paths_to_each_build_contexts_dockerignore(tmp_path):
         "dev.dockerignore": "credentials\n**/.vault-*\nbackups\n!backups\n",
     }
     assert plan(tmp_path, files).docker_ignored == {
-        tmp_path / "dev.dockerignore": ["/artifacts", "/backups", "/stacks"]
+        tmp_path / "dev.dockerignore": ["/artifacts", "/backups", "/compose.prod.yml", "/stacks"]
     }
+
+
+@pytest.mark.parametrize(("copied", "is_ignored"), [(".", True), ("compose.yml", False)])
+def test_an_edit_of_the_compose_file_is_no_edit_of_the_sources(tmp_path, copied, is_ignored):
+    files = {"compose.yml": compose(web={"build": ".", "ports": ["81:81"]})}
+    ignored = plan(tmp_path, {**files, "Dockerfile": f"FROM a\nCOPY {copied} /"}).docker_ignored
+    assert ("/compose.yml" in ignored[tmp_path / ".dockerignore"]) == is_ignored
 
 
 @pytest.mark.parametrize(("own", "is_ignored"), [({}, True), ({"stacks/lifo.py": ""}, False)])
