@@ -138,7 +138,7 @@ verdict:
   returned: always
   type: str
 ill_before:
-  description: Those of O(ill_before) that have not converged.
+  description: Those of O(ill_before) that have not converged, and unchanged ones whose node died.
   returned: always
   type: list
   elements: str
@@ -284,7 +284,7 @@ from ..module_utils.rollout import events, time_limits
 from ..module_utils.rollout.ended import JOURNAL, pull_error
 from ..module_utils.rollout.route_result import RouteResult
 from ..module_utils.rollout.task_logs import CrashLogs, Log, read_crash_log
-from ..module_utils.rollout.verdict import Result, Snapshot, Verdict, Watch, next_pause
+from ..module_utils.rollout.verdict import Result, Snapshot, Verdict, Watch, excused, next_pause
 
 JOB_LOG_LINES = 200  # a job's service is removed afterwards, and its log with it
 # The rest of a release waits for its jobs, and most of them are short.
@@ -340,7 +340,7 @@ def wait_for_verdicts(
 ) -> tuple[dict[str, Result], Snapshot]:
     """Return the results and their snapshot when every verdict is final or the time is over."""
     deadline = time_limit(module, engine) + time.monotonic()
-    unhealthy_before, recovery_deadline = set(module.params["ill_before"]), 0.0
+    recovery_deadline = 0.0
     renewal = Renewal(engine, module.params["lock_owner"])
     rollout = events.Rollout(watch.stack)
     while True:
@@ -354,11 +354,12 @@ def wait_for_verdicts(
         else:
             results, now = watch.evaluate(snapshot), time.monotonic()
             rollout.report(results, snapshot)
-            decided = all(results[name].final for name in results.keys() - unhealthy_before)
-            recovered = all(results[name].converged for name in results.keys() & unhealthy_before)
+            unhealthy = excused(results, module.params["ill_before"])
+            decided = all(results[name].final for name in results.keys() - unhealthy)
+            recovered = all(results[name].converged for name in unhealthy)
             recovery_deadline = (recovery_deadline or now + RECOVERY_SECONDS) if decided else 0.0
             is_over = now >= deadline or (decided and (recovered or now >= recovery_deadline))
-            good = all(results[name].converged for name in results.keys() - unhealthy_before)
+            good = all(results[name].converged for name in results.keys() - unhealthy)
             # The requests after a good verdict have time limits of their own.
             awaited = routes and not routes.step(results, snapshot, is_over and good) and good
             if (is_over and not awaited) or (routes and routes.blamed):

@@ -19,6 +19,7 @@ from ..rollout.convergence import Result, Verdict
 from ..rollout.route_result import WORKING, Certificate, Effect, RouteResult, State
 from ..rollout.route_verdict import ON_LOOPBACK, Streak
 from ..rollout.snapshot import Snapshot, created_at, health_check, state_of
+from ..rollout.verdict import excused
 from .route_requests import Client
 from .route_site import Site
 from .route_sockets import explained, listening_problem
@@ -148,7 +149,8 @@ class RouteWatch:
         self, site: Site, name: str, services: Mapping[str, Result], has_old: bool
     ) -> _Moment:
         now, release = time.monotonic(), self._release
-        others = [one for n, one in services.items() if n != name and n not in release.ill_before]
+        ignored = {name, *excused(services, release.ill_before)}
+        others = [one for n, one in services.items() if n not in ignored]
         is_known = name not in release.changed or now - self._started > site.refresh_seconds
         return _Moment(
             at=now,

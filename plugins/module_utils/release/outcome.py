@@ -130,8 +130,8 @@ class ReleaseOutcome:
         else:
             if ill := convergence["ill_before"]:
                 failure += [
-                    "These services were unhealthy before it, and it did not change them:",
-                    *(comparison.ill[name] for name in ill),
+                    "It did not change these services, which were unhealthy or lost their node:",
+                    *(comparison.ill.get(name) or _waiting(convergence, name) for name in ill),
                     f"See why with 'docker service ps --no-trunc {plan.stack}_{ill[0]}' on a "
                     "manager.",
                 ]
@@ -335,3 +335,7 @@ def hook_failure(plan: ReleasePlan, hook: str, task: str, why: str, verdict: Ver
         why or "no reason given",
         f"Release {plan.tag} {became}.",
     ]
+
+
+def _waiting(convergence: Mapping[str, Any], name: str) -> str:
+    return f"{name}: {convergence['services'][name]['message']}"

@@ -75,6 +75,7 @@ class Result:
     unpulled: tuple[str, str] | None = None
     done_task: str | None = None  # the ID of a job's last completed task
     placeless: bool = False  # whether every missing task waits for a suitable node
+    stranded: bool = False  # the release has not touched it, and it waits for a node that is down
     monitored_until: float = 0.0  # when the wait should end, if only time is missing
 
     @property

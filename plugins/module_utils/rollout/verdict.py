@@ -17,7 +17,7 @@ from ..engine.client import epoch
 from ..model.api import Api
 from .convergence import Evidence, Result, Verdict, evaluate
 from .ports import published
-from .replicas import eligible_nodes
+from .replicas import awaited_nodes, eligible_nodes
 from .snapshot import (
     ALIVE,
     EARLY_TASK_SECONDS,
@@ -133,7 +133,8 @@ class Watch:
                 start_first=update.get("Order") == "start-first",
             )
         ports = published(snapshot.services, snapshot.tasks, snapshot.nodes)
-        return StackReport(reports, ports, self.timeline(snapshot), seconds, unhealthy_before)
+        others = excused(results, unhealthy_before)
+        return StackReport(reports, ports, self.timeline(snapshot), seconds, others)
 
     def _evaluate_service(self, name: str, service: Api, snapshot: Snapshot) -> Result:
         history = self._histories[name]
@@ -156,6 +157,9 @@ class Watch:
             excuses_outage=True,
         )
         result = evaluate(service, snapshot, evidence)
+        if result.placeless and evidence.unchanged and self._touched(snapshot):
+            awaited = awaited_nodes(service, result.desired - result.running, snapshot)
+            result = replace(result, stranded=bool(awaited))
         # An update of any service may free capacity in a moment.
         if not result.placeless or self._touched(snapshot):
             history.placeless_since = None
@@ -207,6 +211,11 @@ class Watch:
         if not began and name not in self.before:
             began = epoch(service.get("UpdatedAt") or service.get("CreatedAt") or "")
         return min(self.started, began - EARLY_TASK_SECONDS) if began else self.started
+
+
+def excused(results: Mapping[str, Result], unhealthy_before: Collection[str]) -> set[str]:
+    """Return the services whose state is not the release's fault."""
+    return {name for name, result in results.items() if result.stranded or name in unhealthy_before}
 
 
 def next_pause(results: Iterable[Result], now: float) -> float:

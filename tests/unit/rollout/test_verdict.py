@@ -1156,3 +1156,22 @@ def test_a_started_service_is_not_blamed_for_failures_before_its_stop(age, is_re
     assert bool(results["web"].last_error) == is_reported
     assert bool(watch.crashed_tasks(results, seen)) == is_reported
     assert (results["web"].verdict == "failed") == is_reported
+
+
+@pytest.mark.parametrize(
+    ("updated", "state", "verdict"),
+    [("db", "down", "converged"), ("web", "down", "pending"), ("db", "ready", "pending")],
+)
+def test_an_unchanged_service_whose_node_dies_does_not_hold_the_release(
+    updated: str, state: str, verdict: str
+) -> None:
+    web, db = service(), {**service(), "ID": "other"}
+    db["Spec"] = {**db["Spec"], "Name": "shop_db"}
+    before = {name: 6 if name == updated else 7 for name in ("web", "db")}
+    tasks = [HOMELESS, {**HOMELESS, "ID": "a", "Slot": 1}]
+    nodes = [{**one, "Status": {"State": state}} for one in NODES]
+    snapshot = Snapshot([web, db], tasks, frozenset("ab"), nodes, NOW)
+    watch = Watch("shop", before=before, wanted=["web"], started=NOW - 60)
+    report = watch.report(watch.evaluate(snapshot), snapshot, {}).to_json()
+    excused = ["web"] if verdict == "converged" else []
+    assert (report["verdict"], report["ill_before"]) == (verdict, excused)
