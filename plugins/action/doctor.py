@@ -11,6 +11,7 @@ from typing import Any
 
 from ..module_utils.diagnostics import doctor, newer_images, status
 from ..module_utils.diagnostics.doctor_case import Case, Joined
+from ..module_utils.diagnostics.status_names import states_by_hostname
 from ..module_utils.hosts import updates
 from ..module_utils.hosts.patches import Pending
 from ..module_utils.model.addresses import HOST_INFO
@@ -92,7 +93,8 @@ class ActionModule(ControllerAction):
             stacks=listed_names(task_vars, self._templar),
         )
         database = postgres.best_report(found["postgres"].values())
-        case = replace(case, postgres=postgres.findings(database, case.status.get("services", ())))
+        services, states = case.status.get("services", ()), states_by_hostname(case.status)
+        case = replace(case, postgres=postgres.findings(database, services, states))
         kept = task_vars.get("__preflight_report", {}).get("images", ())
         newest = task_vars.get(status.NEWEST, {}).get("images", ())
         newer = newer_images.findings((newer_images.KeptImage(**one) for one in kept), newest)
@@ -106,7 +108,8 @@ class ActionModule(ControllerAction):
         report = doctor.report(case, findings)
         lines = doctor.lines(case, findings)
         topology = case.status.get("topology")
-        losses = node_loss.estimate(topology, case.name_of) if topology else []
+        voters = database.get("status", {}).get("voters")
+        losses = node_loss.estimate(topology, case.name_of, voters) if topology else []
         report["node_loss"] = [asdict(loss) for loss in losses]
         text = json.dumps(report, indent=1) + "\n"
         if args["report"] and (problem := reports.write(args["report"], text)):

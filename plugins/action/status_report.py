@@ -66,6 +66,8 @@ class ActionModule(ControllerAction):
         members = (host.get(postgres.REGISTERED) or {} for host in task_vars["hostvars"].values())
         stacks = listed_names(task_vars, self._templar)
         shown = with_inventory_names(found[1], list(_known_hosts(task_vars, statuses)))
+        free = {one.get("node_id"): one.get("free_bytes") for one in statuses.values() if one}
+        shown = {**shown, "free_bytes_by_node": free}
         view = status_page.make_view(shown, found[0], time.time(), newest, ages, members, stacks)
         view["updates"] = [
             {"node": name, "summary": result["summary"], **result["pending"]}

@@ -31,18 +31,14 @@ options:
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import json
-import os
 import shutil
 from collections.abc import Mapping, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine import image_store
+from ..module_utils.diagnostics.disks import engine_folders
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.hosts import dockerd
-from ..module_utils.hosts.system import read
 from ..module_utils.model import references
-from ..module_utils.model.api import Api
 
 # An image that no task needs yet must not fill the disk.
 MIN_FREE_SHARE = 0.15
@@ -50,19 +46,11 @@ MIN_FREE_SHARE = 0.15
 STALL_SECONDS = 120
 
 
-def image_folders(info: Api) -> list[str]:
-    """Return the folders in which the engine with this /info may store a pulled image."""
-    containerd = dockerd.containerd_root(read(image_store.CONTAINERD_CONFIG))
-    # An engine that starts its own containerd keeps that one's data in its own folder.
-    is_apart = image_store.is_containerd(info) and os.path.isdir(containerd)
-    return [info["DockerRootDir"], *([containerd] if is_apart else [])]
-
-
 def pull(engine: Engine, image: str, login: Mapping[str, str]) -> None:
     """Pull an image unless the node has it. Raises EngineError and OSError."""
     if engine.find(f"/images/{image}/json"):
         return
-    disks = map(shutil.disk_usage, image_folders(engine.get("/info")))
+    disks = map(shutil.disk_usage, engine_folders(engine.get("/info")))
     if any(disk.free < disk.total * MIN_FREE_SHARE for disk in disks):
         raise OSError(f"less than {MIN_FREE_SHARE:.0%} of the disk is free")
     headers = references.login_header({**login, "serveraddress": references.registry_of(image)})

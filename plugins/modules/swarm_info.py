@@ -62,6 +62,11 @@ node_id:
   description: The host's own node ID.
   returned: always
   type: str
+free_bytes:
+  description: The space on the fullest disk of the host's engine, or null.
+  returned: if the manager answers
+  type: int
+  version_added: 2.0.0
 certificate_seconds:
   description: How long a node's certificate lasts.
   returned: always
@@ -135,7 +140,7 @@ certificates:
   elements: dict
 routes:
   description:
-    - The response of each route whose service has a running task, as
+    - The response of each route whose service should run, as
       RV(monsterstack.swarm.stack_verdict#module:routes) has it.
   returned: with O(routes), if the manager answers
   type: list
@@ -166,7 +171,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.diagnostics import drift, status, topology
+from ..module_utils.diagnostics import disks, drift, status, topology
 from ..module_utils.edge import route_status, served_certificates
 from ..module_utils.engine import host, lock
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
@@ -198,7 +203,8 @@ def read_swarm(
     engine: Engine, with_neighbours: bool = False, with_topology: bool = False
 ) -> dict[str, Any]:
     """Return the swarm's state. Raises EngineError."""
-    info = (engine.get("/info").get("Swarm")) or {}
+    engine_info = engine.get("/info")
+    info = engine_info.get("Swarm") or {}
     if not info.get("ControlAvailable"):
         raise EngineError(0, info.get("Error") or status.NO_MANAGER)
     with_runs = engine.get("/services", status="true")
@@ -216,8 +222,9 @@ def read_swarm(
     found: dict[str, Any] = {
         "node_id": info.get("NodeID") or "",
         "certificate_seconds": ((spec.get("CAConfig") or {}).get("NodeCertExpiry") or 0) // 10**9,
+        "free_bytes": disks.free_bytes(engine_info),
         "nodes": [host.summarise_node(node) for node in nodes],
-        "services": status.summarise_services(services, tasks, live, configs),
+        "services": status.summarise_services(services, tasks, live, configs, nodes),
         "tasks": status.summarise_tasks(tasks, names, live),
         "networks": sorted(map(status.summarise_network, networks), key=lambda one: one["name"]),
         "locks": [held.describe(now) for held in locks],
@@ -255,11 +262,12 @@ def read_drift(module: AnsibleModule) -> dict[str, Any]:
     return {"drift": [one.as_data() for one in found]}
 
 
-def read_routes(module: AnsibleModule) -> dict[str, Any]:
+def read_routes(module: AnsibleModule, services: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
     """Return the result `routes`, or warn if the manager stops responding."""
     try:
         engine = Engine(module.params["docker_host"], timeout=12)
-        found = route_status.request_all(engine, module.params["routes"]["ca"])
+        wanted = {service["full_name"] for service in services if service["desired"]}
+        found = route_status.request_all(engine, module.params["routes"]["ca"], wanted)
     except EngineError as error:
         module.warn(f"The routes were not requested: {error}")
         return {}
@@ -295,7 +303,7 @@ def main() -> None:
         if module.params["drift"]:
             found |= read_drift(module)
         if module.params["routes"] is not None:
-            found |= read_routes(module)
+            found |= read_routes(module, found["services"])
         module.exit_json(changed=False, answers=True, error=None, **found)
     except EngineError as error:
         module.exit_json(changed=False, answers=False, error=str(error), releases={}, **empty)

@@ -86,3 +86,16 @@ def test_images_move_only_with_a_pull_and_a_database_never_moves_back(shop):
     shop.edit("start.sh", "exit 1\n", "")
     shop.succeed("deploy")
     assert (shop.page(), tasks("db", "worker")) == ("edition-2", untouched)
+
+
+def test_services_that_share_a_build_keep_their_tasks_when_another_is_edited(site, undo):
+    publish(site, 1, BASE)
+    undo(lambda: (site.restore(), site.succeed("deploy")))
+    site.write("worker/Dockerfile", f'FROM {BASE}\nCMD ["sleep", "1d"]\n')
+    twins = {name: {"build": "worker", **ALWAYS} for name in ("mail", "worker")}
+    site.merge(COMPOSE, {"services": twins})
+    site.succeed("deploy")
+    before = tasks(*twins)
+    site.write("page.txt", "edition-2\n")
+    site.succeed("deploy")
+    assert (site.page(), tasks(*twins)) == ("edition-2", before)

@@ -9,12 +9,12 @@ from dataclasses import replace
 from typing import Any
 
 from ..model.findings import Finding, Level, error, notice, warning
+from ..model.nodes import DISK_MIN
 from ..model.placement import mebibytes
 from ..model.quorum import votes
 from ..nodes.plan import make_plan
 from ..nodes.plan_types import Host
 from ..preflight import servers
-from ..preflight.hosts import DISK_MIN
 from ..preflight.nodes import Wanted, check_nodes
 from . import from_preflight
 from .doctor_case import Case, Explained
@@ -168,6 +168,8 @@ def _check_raft(case: Case, nodes: Sequence[Mapping[str, Any]]) -> list[Finding]
             "playbooks/node_remove.yml -e node=NAME -e dead=true, which checks quorum and data "
             "first."
         )
+        if any(service.get("hosts") for service in case.status.get("services") or ()):
+            remedy += " Meanwhile take its address out of your sites' DNS records, or clients hang."
         findings.append(error("raft", text, remedy))
     if len(managers) % 2 == 0:
         text = f"{len(managers)} managers keep no better quorum than {len(managers) - 1}"

@@ -12,7 +12,7 @@ from __future__ import annotations
 import functools
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any
 
@@ -80,6 +80,8 @@ class Drift:
         undo = "remove the service" if self.kind is Kind.ADDED else "undo the change"
         start = f"ansible-playbook playbooks/start.yml -e stack={self.stack}, then "
         run = f"{start if self.stopped else ''}ansible-playbook site.yml -e stack={self.stack}"
+        if self.deployed:
+            return f"To keep a change by hand, {keep}. To repeat the release, run: {run}"
         return f"The next release will {undo}. To keep it, {keep}. To release now, run: {run}"
 
     def as_data(self) -> dict[str, Any]:
@@ -108,10 +110,14 @@ def look(engine: Engine, docker: str | None) -> list[Drift]:
     """Return the drift of all stacks. `docker` is the client's path. Raises EngineError."""
     # Read services first: a release that changed one then either holds its lock or has a record.
     services = engine.get("/services")
-    busy = {one.stack for one in lock.find_all(engine) if one.end > time.time()}
+    locks = lock.find_all(engine)
+    busy = {one.stack for one in locks if one.end > time.time()}
     records = [one for one in read_records(engine.get("/configs")) if one["stack"] not in busy]
     networks = {one["Id"]: one["Name"] for one in engine.get("/networks")}
-    return find(services, records, networks, functools.partial(_rehearsed, engine, docker))
+    drifts = find(services, records, networks, functools.partial(_rehearsed, engine, docker))
+    # Only a run that was killed leaves its lock to expire.
+    interrupted = {one.stack for one in locks}
+    return [replace(one, deployed=True) if one.stack in interrupted else one for one in drifts]
 
 
 def _rehearsed(engine: Engine, docker: str | None, record: Record) -> Mapping[str, Api]:

@@ -13,8 +13,9 @@ from ..engine.host import STACK_LABEL
 from ..model.api import Api
 from ..model.modes import RUNS_ONCE
 from ..model.networks import MTU_OPTION
+from ..model.placement import eligible, node_from_api, read_constraints
 from ..model.references import parse_reference
-from ..model.stopped import is_stopped
+from ..model.stopped import constraints, is_stopped
 from ..records import history
 from ..records.stored import RELEASE_LABEL, current_record, read_records
 from ..rollout import exits
@@ -64,9 +65,10 @@ def summarise_services(
     tasks: Iterable[Api],
     live: Collection[str],
     configs: Iterable[Api] = (),
+    nodes: Sequence[Api] = (),
 ) -> list[dict[str, Any]]:
     """Summarise `/services?status=true`, sorted by stack and name. Tasks count as running only if
-    they are on `live` nodes. `configs` have the records of the releases."""
+    they are on `live` nodes. `configs` have the records of the releases, and `nodes` is /nodes."""
     records = read_records(configs)
     tasks = sorted(tasks, key=lambda task: str(task.get("CreatedAt")))
     last: dict[str, dict[Any, Api]] = {}
@@ -83,15 +85,32 @@ def summarise_services(
     for service in services:
         status = service.get("ServiceStatus") or {}
         running = min(status.get("RunningTasks", 0), alive[service["ID"]])
-        counted = {**service, "ServiceStatus": {**status, "RunningTasks": running}}
-        summary = summarise_service(counted)
         own = [task for task in tasks if task.get("ServiceID") == service["ID"]]
+        newest = last.get(service["ID"], {}).values()
+        desired = status.get("DesiredTasks", 0) + len(_failing_nodes(service, own, newest, nodes))
+        counts = {**status, "RunningTasks": running, "DesiredTasks": desired}
+        summary = summarise_service({**service, "ServiceStatus": counts})
         good = current_record([record for record in records if record["stack"] == summary["stack"]])
         ended = exits.ended_workers(service, own, exits.recorded_at(good))
-        newest = last.get(service["ID"], {}).values()
         done = [task for task in newest if _has_finished(task, service) and task not in ended]
         found.append(_with_exits(summary, len(done), len(ended)))
     return sorted(found, key=lambda service: (service["stack"], service["name"]))
+
+
+def _failing_nodes(
+    service: Api, tasks: Iterable[Api], newest: Iterable[Api], nodes: Sequence[Api]
+) -> set[str]:
+    """Return the IDs of the nodes that Swarm leaves out of a global service's desired tasks.
+
+    It counts only tasks that it wants to run now, so none while a failed one awaits its restart.
+    """
+    if "Global" not in (service["Spec"].get("Mode") or {}):
+        return set()
+    failed = {task.get("NodeID") for task in newest if task["Status"]["State"] in BAD_STATES}
+    counted = {task.get("NodeID") for task in tasks if task.get("DesiredState") == "running"}
+    rules = read_constraints(constraints(service["Spec"]))[0]
+    places = {node.node_id for node in eligible(map(node_from_api, nodes), rules)}
+    return (places & failed) - counted
 
 
 def _has_finished(task: Api, service: Api) -> bool:

@@ -23,6 +23,7 @@ def with_inventory_names(status: Api, hosts: Sequence[KnownHost]) -> Api:
     return {
         **status,
         "nodes": renamed(status["nodes"], "hostname"),
+        "states_by_hostname": states_by_hostname(status),
         "certificates": renamed(status.get("certificates"), "node"),
         "endpoints": {
             "repairs": renamed(endpoints.get("repairs"), "node"),
@@ -31,6 +32,13 @@ def with_inventory_names(status: Api, hosts: Sequence[KnownHost]) -> Api:
         },
         "jobs": [_renamed_job(job, names) for job in status.get("jobs") or ()],
     }
+
+
+def states_by_hostname(status: Api) -> dict[str, str]:
+    """Return the nodes' states by their own host names. A node that is up hides a stale one."""
+    nodes = sorted(status.get("nodes") or (), key=lambda node: node["status"] != "down")
+    states = {node["hostname"]: node["status"] for node in nodes}
+    return dict(status.get("states_by_hostname", states))
 
 
 def _renamed_job(job: Api, names: Mapping[str, str]) -> Api:

@@ -21,8 +21,9 @@ from ..model.nodes import MAINTENANCE
 from ..model.references import parse_reference
 from ..model.text import table_lines
 from ..postgres import report as postgres
-from . import missing_stacks
+from . import disks, missing_stacks
 from .status import EXITED, NO_PLACE, has_no_place, nodes_by_zone
+from .status_names import states_by_hostname
 
 Data = dict[str, Any]
 
@@ -116,10 +117,11 @@ def make_view(
         {"level": "bad" if finding.level is Level.ERROR else "warn", "text": str(finding)}
         for finding in (
             *(one for one in route_status.findings(status) if one.level is not Level.NOTICE),
+            *disks.findings(status, now),
             *missing_stacks.findings(listed, status),
             *scheduled_jobs.findings_of(jobs),
             *endpoint_report.postponed(status),
-            *postgres.findings(database, services),
+            *postgres.findings(database, services, states_by_hostname(status)),
         )
     ]
     return {

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from contextlib import closing
 from typing import Any
 
@@ -19,22 +19,29 @@ from .route_sockets import explained
 
 CHECK = "route-response"  # listed in model/check_names.py
 ERRORS = (*NOT_REACHED, State.SERVER_ERROR, State.EDGE_DOWN)
+NO_TASK = "it has no running task"
 
 
-def request_all(engine: Engine, ca: str) -> list[RouteResult]:
-    """Request the routes of all services that have a running task. Raises EngineError."""
+def request_all(engine: Engine, ca: str, wanted: Collection[str]) -> list[RouteResult]:
+    """Return the routes' responses. Raises EngineError.
+
+    A route without a running task is down without a request, if its service is `wanted` to run.
+    """
     site = Site.read(engine)
-    tasks = {}
+    tasks, down = {}, []
     for route in filter(lambda route: route.is_checked, site.routes):
-        wanted = {"service": [f"{route.stack}_{route.service}"], "desired-state": ["running"]}
-        found = engine.get("/tasks", filters=wanted)
+        service = f"{route.stack}_{route.service}"
+        found = engine.get("/tasks", filters={"service": [service], "desired-state": ["running"]})
         if any(task["Status"]["State"] == "running" for task in found):
             tasks[route] = found
+        elif service in wanted:
+            place = (route.stack, route.service, route.url)
+            down.append(RouteResult(*place, State.UNREACHABLE, detail=NO_TASK))
     if not tasks:
-        return []
+        return down
     with closing(PageClient(engine, ca)) as client:
         results = client.request_all(site, list(tasks))
-    return [
+    return down + [
         route_verdict.judged(explained(engine, result, route, tasks[route]), False, False)
         for route, result in zip(tasks, results)
     ]
@@ -50,7 +57,9 @@ def findings(status: Mapping[str, Any]) -> list[Finding]:
     for result in _results(status):
         if (text := route_verdict.problem(result)) and not route_verdict.is_ordinary(result):
             level = error if result.state in ERRORS else warning
-            remedy = "" if result.state is State.EDGE_DOWN else route_verdict.remedy(result)
+            # The finding about the edge or the service has the remedy.
+            is_effect = result.state is State.EDGE_DOWN or result.detail == NO_TASK
+            remedy = "" if is_effect else route_verdict.remedy(result)
             found.append(level(result.url, text, remedy, CHECK))
         text = route_verdict.certificate_problem(result)
         if result.certificate is Certificate.OTHER_CA:

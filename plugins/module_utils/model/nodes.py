@@ -14,6 +14,7 @@ MAINTENANCE = "monsterstack.swarm.maintenance"
 # This prefix and a pin's name label a remaining node when the operator has given up the pin's data
 # and no node has the pin yet.
 GIVEN_UP = "monsterstack.swarm.given-up."
+DISK_MIN = 200 * 2**20  # a disk with fewer free bytes counts as full
 
 
 @dataclass(frozen=True)

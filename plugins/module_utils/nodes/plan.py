@@ -11,7 +11,7 @@ from typing import Any
 from ..engine import swarm_spec
 from ..model import quorum
 from ..model.addresses import with_port
-from ..model.nodes import MAINTENANCE
+from ..model.nodes import DISK_MIN, MAINTENANCE
 from ..model.ports import CLUSTER_PORT
 from ..release import pins
 from ..stackfile.mounts import PIN
@@ -216,13 +216,18 @@ def _machine(host: Host, lost: bool) -> pins.Machine:
     )
 
 
+def _has_full_disk(host: Host) -> bool:
+    disks = ("disk_free_bytes", "containerd_free_bytes")
+    return any((host.info or {}).get(disk, DISK_MIN) < DISK_MIN for disk in disks)
+
+
 def _find_primary(
     plan: Plan, hosts: Sequence[Host], cluster_id: str, wishes: Wishes
 ) -> tuple[Host | None, dict[str, Mapping[str, Any]]]:
     """Return the manager to work through, and its list of nodes by id.
 
     The first responding manager is chosen, not the leader, so that the next run finds the files
-    that this run leaves there.
+    that this run leaves there. One with a full disk comes last, because it cannot build.
     """
     with_leader = [
         host
@@ -246,7 +251,7 @@ def _find_primary(
             )
         staying = [host for host in with_leader if host.name not in wishes.remove] or with_leader
         ours = [host for host in staying if host.group == "managers"] or staying
-        return ours[0], nodes
+        return min(ours, key=_has_full_disk), nodes
     members = [
         h for h in hosts if h.group == "managers" and h.member and h.cluster_id == cluster_id
     ]

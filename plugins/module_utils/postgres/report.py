@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -11,6 +12,8 @@ from ..model.findings import Finding, Level, error
 from ..stackfile.postgres_proxy import PROXY
 
 REGISTERED = "__postgres_status"
+# pgcluster/status.py words this finding.
+_MISSING_MEMBER = re.compile(r"the member on (\S+) is not in service")
 
 
 def best_report(results: Iterable[Mapping[str, Any]]) -> Mapping[str, Any]:
@@ -19,10 +22,17 @@ def best_report(results: Iterable[Mapping[str, Any]]) -> Mapping[str, Any]:
     return max(reports, key=lambda report: len(report["status"]["members"]), default={})
 
 
-def findings(report: Mapping[str, Any], services: Iterable[Mapping[str, Any]]) -> list[Finding]:
-    """Return a report's findings, and one for each stack that cannot use its database."""
+def findings(
+    report: Mapping[str, Any],
+    services: Iterable[Mapping[str, Any]],
+    node_states: Mapping[str, str] | None = None,
+) -> list[Finding]:
+    """Return a report's findings, and one for each stack that cannot use its database.
+
+    `node_states` has the states of the swarm's nodes by host name.
+    """
     found = [
-        Finding(Level(data["level"]), "PostgreSQL", data["problem"], data["remedy"])
+        Finding(Level(data["level"]), "PostgreSQL", data["problem"], _remedy(data, node_states))
         for data in report.get("findings", ())
     ]
     if (names := report.get("status", {}).get("database_names")) is None:
@@ -39,6 +49,21 @@ def findings(report: Mapping[str, Any], services: Iterable[Mapping[str, Any]]) -
         )
         found.append(error(f"stack {stack}", "its database does not exist", remedy))
     return found
+
+
+def _remedy(finding: Mapping[str, str], node_states: Mapping[str, str] | None) -> str:
+    """Return a finding's remedy. A member's own one names the log, because it sees no nodes."""
+    missing = _MISSING_MEMBER.fullmatch(finding["problem"])
+    if not (missing and node_states):
+        return finding["remedy"]
+    if missing[1] not in node_states:
+        return (
+            "That node has left the swarm. Give another host the label postgres in the inventory, "
+            "and run: ansible-playbook site.yml"
+        )
+    if node_states[missing[1]] == "down":
+        return "That node is down. Start it, or replace it: docs/nodes.md."
+    return finding["remedy"]
 
 
 def _path_findings(stack: str, found: int, working: int) -> list[Finding]:

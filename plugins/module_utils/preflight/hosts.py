@@ -14,12 +14,12 @@ from ..model.addresses import DOCKERS, is_ip, is_only_manager, own_addresses, sw
 from ..model.check_names import named
 from ..model.findings import Finding, error, notice, warning
 from ..model.hosts import InventoryHost
+from ..model.nodes import DISK_MIN
 from ..model.placement import mebibytes
 from ..stackfile.compose import Compose
 from .node_ports import check_node_ports
 
 CLOCK_LIMIT = 5.0
-DISK_MIN = 200 * 2**20  # bytes
 PYTHON_MIN = (3, 9)  # for modules, on the hosts; tests/config.yml says the same to ansible-test
 
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum
 
@@ -24,16 +24,19 @@ class Outcome(Enum):
 
 MORE_MANAGERS = "Keep three managers running: docs/three-servers.md."
 REMEDIES = {
-    Cause.NO_NODE: (
-        "Let a second node meet its constraints. Files then need shared storage "
-        "(docs/storage.md), and a database needs replicas (docs/postgres.md)."
-    ),
+    Cause.NO_NODE: "Let a second node meet its constraints.",
     Cause.NO_QUORUM: MORE_MANAGERS,
     Cause.NO_RESTART: "Set deploy.restart_policy.condition to any.",
     Cause.NO_CAPACITY: "Add a node, or lower the reservations.",
     Cause.LOCAL_DATA: "Pin its volume, or use shared storage: docs/storage.md.",
     Cause.ONE_NODE: "Run it on two nodes, with two or more replicas.",
+    Cause.NO_MAJORITY: "Get three members into service: docs/postgres.md.",
 }
+PINNED_REMEDY = (
+    "Its data is only there, so do not move or copy its node's labels. For files, give the volume "
+    "`shared: true` in definition.yml, and run `monsterstack volume move VOLUME shared` "
+    "(docs/storage.md). A database needs replicas instead (docs/postgres.md)."
+)
 REGISTRY_REMEDY = "Only new images need it. To avoid that, use registry_mode: external."
 _RESTARTS = {Cause.LOCAL_DATA: Outcome.RESTARTS_EMPTY, Cause.ONE_NODE: Outcome.RESTARTS}
 _VERBS = {
@@ -62,13 +65,15 @@ class NodeLoss:
     outages: list[Outage]
 
 
-def estimate(topology: Api, name_of: Callable[[str], str]) -> list[NodeLoss]:
-    """Return the effects for each live node, from swarm_info's `topology`."""
-    impact, losses = Impact(topology), []
+def estimate(
+    topology: Api, name_of: Callable[[str], str], voters: Mapping[str, bool] | None = None
+) -> list[NodeLoss]:
+    """Return the effects for each live node, from swarm_info's `topology` and etcd's `voters`."""
+    impact, losses = Impact(topology, voters), []
     for node_id in impact.nodes:
         causes = dict(impact.find_outages(node_id))
         outages = [
-            Outage(service, outcome.value, cause.value, _remedy(service, cause))
+            Outage(service, outcome.value, cause.value, _remedy(service, cause, impact))
             for outcome in Outcome
             for service, cause in sorted(causes.items())
             if _RESTARTS.get(cause, Outcome.STOPS) is outcome
@@ -77,13 +82,17 @@ def estimate(topology: Api, name_of: Callable[[str], str]) -> list[NodeLoss]:
     return sorted(losses, key=lambda loss: loss.node)
 
 
-def _remedy(service: str, cause: Cause) -> str:
+def _remedy(service: str, cause: Cause, impact: Impact) -> str:
     stack, _underscore, name = service.rpartition("_")
     if service == "registry":
         return REGISTRY_REMEDY
     if name == RELAY:
         return bundled.EDGE_REMEDY
-    return bundled.describe(stack).outage_remedies.get(name, REMEDIES[cause])
+    if cause is Cause.NO_MAJORITY:
+        return REMEDIES[cause]
+    is_pinned = cause is Cause.NO_NODE and impact.has_local_data(service)
+    usual = PINNED_REMEDY if is_pinned else REMEDIES[cause]
+    return bundled.describe(stack).outage_remedies.get(name, usual)
 
 
 def lines(losses: Sequence[NodeLoss]) -> list[str]:

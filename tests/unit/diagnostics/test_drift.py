@@ -313,7 +313,8 @@ def test_a_release_that_is_under_way_is_no_drift(locked, age, count):
     spec = lock.new_config(locked, {}) | {"Data": base64.b64encode(b"{}").decode()}
     times = {"CreatedAt": when, "UpdatedAt": when}
     swarm.lists["configs"].append({"ID": "a", "Version": {"Index": 1}, "Spec": spec, **times})
-    assert len(drift.look(swarm, None)) == count
+    drifts = drift.look(swarm, None)
+    assert ["repeat the release" in one.remedy for one in drifts] == [locked == STACK] * count
 
 
 def test_drift_appears_in_doctor_status_and_result_json():

@@ -95,6 +95,39 @@ def test_bundled_services_have_their_own_remedies(service, page):
     assert page in node_loss.estimate(reduced, str)[0].outages[0].remedy
 
 
+@pytest.mark.parametrize(("storage", "moves"), [(mounting(), False), ({}, True)])
+def test_a_second_node_is_advised_only_without_local_data(storage, moves):
+    template = {"Placement": {"Constraints": ["node.hostname == w1"]}, **storage}
+    services = [{"ID": "web", "Spec": {"Name": "shop_files", "TaskTemplate": template}}]
+    reduced = topology.extract([node("m1"), node("w1")], services, [task("w1")])
+    (outage,) = node_loss.estimate(reduced, str)[1].outages
+    assert ("second node" in outage.remedy, "volume move" in outage.remedy) == (moves, not moves)
+
+
+ALL, WELL = ["m1", "m2", "m3"], {"m1": True, "m2": True, "m3": True}
+# The nodes with a running etcd, the voters, and the nodes whose failure stops the writes.
+QUORUMS = {
+    "three work": (ALL, WELL, []),
+    "three run, without a report": (ALL, None, []),
+    "one is rejected, without a report": (ALL[1:], None, ALL[1:]),
+    "one runs and does not respond": (ALL, WELL | {"m1": False}, ALL[1:]),
+    "a removed node still votes": (ALL, WELL | {"m0": False}, ALL),
+}
+
+
+@pytest.mark.parametrize(("places", "voters", "fatal"), QUORUMS.values(), ids=QUORUMS)
+def test_postgres_stops_with_etcds_quorum(places, voters, fatal):
+    template = {"Placement": {"Constraints": ["node.role == manager"]}}
+    names = ["postgres_etcd", "postgres_member"]
+    spec = {"Mode": {"Global": {}}, "TaskTemplate": template}
+    services = [{"ID": name, "Spec": {"Name": name, **spec}} for name in names]
+    tasks = [task(place, service=name) for place in places for name in names]
+    reduced = topology.extract([*map(node, ALL), node("w1")], services, tasks)
+    losses = node_loss.estimate(reduced, str, voters)
+    stopping = {loss.node: [one.service for one in loss.outages] for loss in losses if loss.outages}
+    assert stopping == dict.fromkeys(fatal, names)
+
+
 def random_topology(seed):
     pick = random.Random(seed).choice
     names = ["m1", "m2", "m3", "w1", "w2"][pick([0, 0, 1, 2]) :]
@@ -156,7 +189,7 @@ def test_the_doctor_and_the_map_make_the_same_estimate():
             assert outages == effects, seed
             assert loss.loses_quorum == on_map.loses_quorum(nodes[loss.node]), seed
             causes |= {node_loss.Cause(one.cause) for one in loss.outages}
-    assert causes == set(node_loss.Cause)
+    assert causes == set(node_loss.Cause) - {node_loss.Cause.NO_MAJORITY}
 
 
 def test_a_running_job_is_no_outage():

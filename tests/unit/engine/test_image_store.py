@@ -73,7 +73,7 @@ def test_no_image_goes_on_standby_while_containerds_disk_is_full(tmp_path, monke
     info = {"DockerRootDir": "/srv/docker", "DriverStatus": [image_store.CONTAINERD_DRIVER]}
     problems = _standby_images.pull_all(engine_with({"/info": info}), BOTH[:1], {})
     assert problems == ["web: less than 15% of the disk is free"]
-    assert _standby_images.image_folders(info | {"DriverStatus": None}) == ["/srv/docker"]
+    assert _standby_images.engine_folders(info | {"DriverStatus": None}) == ["/srv/docker"]
 
 
 @pytest.mark.parametrize(

@@ -853,3 +853,11 @@ def test_addresses_are_compared_as_docker_writes_them() -> None:
     listed = {**node("other"), "addr": "2001:db8::1"}
     there = {"ansible_host": "2001:DB8:0::1"}
     assert swarm_address("w1", there, None) == listed["addr"]
+
+
+@pytest.mark.parametrize(("full", "primary"), [(["m1"], "m2"), (["m1", "m2", "m3"], "m1")])
+def test_a_run_avoids_a_manager_with_a_full_disk(full: list[str], primary: str) -> None:
+    hosts = [host(name, "c", THREE) for name in ("m1", "m2", "m3")]
+    for one in hosts:
+        one.info["disk_free_bytes"] = 0 if one.name in full else 2**30
+    assert make_plan(hosts).primary == primary
