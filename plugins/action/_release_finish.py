@@ -91,6 +91,7 @@ class ActionModule(StackAction):
     def _finish(self, outcome: ReleaseOutcome, after: FollowUp) -> dict[str, Any]:
         plan, following = self._plan, outcome.next_step(self._plan, after)
         call = FinishCall(plan.stack, self._request.folder)
+        call.withheld = outcome.withheld(plan)
         is_good = plan.dry or outcome.good
         # The record has the services' specs, so it waits until they are final.
         is_final = following not in (FollowUp.KEEP_SPREAD, FollowUp.USUAL_PACE, FollowUp.RESUME)

@@ -89,6 +89,11 @@ options:
         description: In a rollback or recovery, only a new 5xx or an unreachable route fails.
         type: bool
         default: false
+      accepts_debug_page:
+        description: Whether a public route may show a debug page.
+        type: bool
+        default: false
+        version_added: 2.0.0
       ca:
         description: Certificates to trust besides those of the host, as PEM text.
         type: str
@@ -273,6 +278,7 @@ from dataclasses import replace
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.edge.observer import Observer
 from ..module_utils.edge.page_client import PageClient
 from ..module_utils.edge.route_watch import Release, RouteWatch
 from ..module_utils.engine import commands
@@ -326,9 +332,11 @@ def start_route_watch(module: AnsibleModule, engine: Engine, exits: ExitStack) -
         params["ill_before"],
         params["patience"],
         given["is_return"],
+        given["accepts_debug_page"],
     )
     client = exits.enter_context(closing(PageClient(engine, given["ca"])))
-    return RouteWatch(engine, client, release)
+    observer = exits.enter_context(closing(Observer(engine, given["ca"])))
+    return RouteWatch(engine, client, observer, release)
 
 
 def wait_for_verdicts(
@@ -413,6 +421,7 @@ def main() -> None:
                     "changed": {"type": "list", "elements": "str", "default": []},
                     "before": {"type": "list", "elements": "dict", "default": []},
                     "is_return": {"type": "bool", "default": False},
+                    "accepts_debug_page": {"type": "bool", "default": False},
                     "ca": {"type": "str", "default": ""},
                 },
             },
@@ -438,8 +447,8 @@ def main() -> None:
     for name, result in results.items():
         if not result.converged and name not in logs:
             logs[name] = crash_logs.read(snapshot.task(result.failed_task))
-    # The rollback will end these tasks, and their logs have the cause.
-    for name, task in (routes.blamed if routes else {}).items():
+    # The logs of these tasks have the cause, and a rollback would end them.
+    for name, task in (routes.failing | routes.blamed if routes else {}).items():
         logs[name] = crash_logs.read(task)
     seconds = time.monotonic() - started
     report = watch.report(results, snapshot, logs, seconds, module.params["ill_before"])

@@ -21,10 +21,13 @@ PAGE_BYTES, PAGE_SECONDS = 256 * 2**10, 2.0  # a page may be large, or never end
 class PageClient(Client):
     """A Client whose results have `wrong_origin`."""
 
+    def _is_read(self, response: http.client.HTTPResponse) -> bool:
+        return response.status == 200 and "html" in response.headers.get("Content-Type", "").lower()
+
     def _read_page(self, response: http.client.HTTPResponse, sock: socket.socket) -> bytes:
         """Read the start of an HTML page. One that breaks off has still responded."""
-        if response.status != 200 or "html" not in response.headers.get("Content-Type", "").lower():
-            return b""
+        if not self._is_read(response):
+            return super()._read_page(response, sock)
         page, end = b"", time.monotonic() + PAGE_SECONDS
         with suppress(*BROKEN):
             while len(page) < PAGE_BYTES and (left := end - time.monotonic()) > 0:
@@ -43,7 +46,8 @@ class PageClient(Client):
             origin = route_page.wrong_origin(response.location, url, route.port, names)
             kind = "a redirect"
         else:
-            origin, kind = route_page.wrong_in_page(response.body, url, route.port, names)
+            page = response.body if response.status == 200 else b""
+            origin, kind = route_page.wrong_in_page(page, url, route.port, names)
         if result.wrong_origin or not origin:
             return result
         setting = route_page.trust_setting(response.headers, response.cookies)

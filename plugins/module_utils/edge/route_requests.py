@@ -267,16 +267,15 @@ class Client:
             else:
                 connection.request("GET", target, headers=headers)
             with connection.getresponse() as response:
-                is_error = response.status in (404, 502, 503, 504)
                 return Response(
                     response.status,
                     {name.lower(): value for name, value in response.getheaders()},
-                    response.read1(64) if is_error else self._read_page(response, sock),
+                    self._read_page(response, sock),
                     response.headers.get_all("Set-Cookie") or (),
                 )
 
-    def _read_page(self, _response: http.client.HTTPResponse, _sock: socket.socket, /) -> bytes:
-        return b""
+    def _read_page(self, response: http.client.HTTPResponse, _sock: socket.socket, /) -> bytes:
+        return response.read1(64) if response.status in (404, 502, 503, 504) else b""
 
     def _inspected(
         self, result: RouteResult, _route: Route, _url: str, _of: Response, /

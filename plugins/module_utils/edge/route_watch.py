@@ -40,6 +40,7 @@ class Release:
     ill_before: Collection[str] = ()
     patience: float = 90.0
     is_return: bool = False  # a rollback, a restore or a recovery
+    accepts_debug_page: bool = False
 
 
 @dataclass(frozen=True)
@@ -49,6 +50,7 @@ class _Moment:
     at: float
     has_new: bool  # a task of this release gets traffic
     has_old: bool
+    is_mixed: bool  # any service still has an old task, which may be behind the route's proxy
     is_calm: bool  # the other services and the edge are complete
     is_last: bool  # the release has converged, and Traefik knows its labels
 
@@ -67,25 +69,41 @@ class _Followed:
     is_done: bool = False
 
     @property
+    def is_suspect(self) -> bool:
+        """Whether the last response leaves open if there is a debug page or a host filter."""
+        result = self.result
+        return not result or result.state is not State.OK or bool(route_verdict.observation(result))
+
+    @property
     def rejects(self) -> bool:
         return bool(self.is_done and self.result and self.result.effect is Effect.FAILS_RELEASE)
 
 
 class RouteWatch:
-    """`step` takes each snapshot. `blamed` has a task of each service that fails the release."""
+    """`step` takes each snapshot. `blamed` has a task of each service that fails the release.
 
-    def __init__(self, engine: Engine, client: Client, release: Release) -> None:
+    `failing` has a task of each service that ends with 5xx. `observer` sends more requests than
+    `client`, so it takes only a route's first and last turn, and those after a problem.
+    """
+
+    def __init__(self, engine: Engine, client: Client, observer: Client, release: Release) -> None:
         self._engine, self._client, self._release = engine, client, release
+        self._observer = observer
         self._site: Site | None = None
         self._routes: dict[Route, _Followed] = {}
         self._started = self._edge_busy_at = time.monotonic()
         self._read_at = self._converged_at = 0.0
         self.blamed: dict[str, Api | None] = {}
+        self.failing: dict[str, Api | None] = {}
 
     @property
     def results(self) -> list[RouteResult]:
-        """Return the results that are final."""
-        return [one.result for one in self._routes.values() if one.result and one.is_done]
+        """Return the results that are final, and each debug page that was still there."""
+        return [
+            followed.result
+            for followed in self._routes.values()
+            if followed.result and (followed.is_done or followed.result.debug_page)
+        ]
 
     def step(self, services: Mapping[str, Result], snapshot: Snapshot, converged: bool) -> bool:
         """Send and collect requests, and return whether all routes are done."""
@@ -95,6 +113,10 @@ class RouteWatch:
         self._converged_at = (self._converged_at or now) if converged else 0.0
         specs = snapshot.by_short_name(self._release.stack)
         has_checks = all(health_check(specs[n]) for n in self._release.changed if n in specs)
+        is_mixed = not converged and any(
+            snapshot.is_running(task) and task["ID"] not in snapshot.current
+            for task in snapshot.tasks
+        )
         is_done = True
         for route in site.routes:
             name = route.service
@@ -110,13 +132,17 @@ class RouteWatch:
                 result = explained(self._engine, followed.pending.result(), route, new)
                 self._take(followed, followed.sent, result, services[name].desired, has_checks)
             old = [task for task in tasks if snapshot.is_running(task) and task not in new]
-            moment = self._moment(site, name, services, bool(old))
+            moment = self._moment(site, name, services, bool(old), is_mixed)
             if not moment.has_new:
                 self._watch_start(followed, route, new)
             if followed.rejects:
                 self.blamed[name] = max(new, key=created_at, default=None)
+            if followed.is_done and followed.result and followed.result.status >= 500:
+                self.failing[name] = max(new, key=created_at, default=None)
             if self._is_due(followed, moment, services[name].desired):
-                followed.sent, followed.pending = moment, self._client.start(site, route)
+                observes = moment.has_new and (moment.is_last or followed.is_suspect)
+                client = self._observer if observes else self._client
+                followed.sent, followed.pending = moment, client.start(site, route)
             # The verdict reports a service without tasks.
             is_done = is_done and (followed.is_done or not moment.has_new)
         return is_done
@@ -146,7 +172,7 @@ class RouteWatch:
         return not self._converged_at or now - self._converged_at < EDGE_SECONDS
 
     def _moment(
-        self, site: Site, name: str, services: Mapping[str, Result], has_old: bool
+        self, site: Site, name: str, services: Mapping[str, Result], has_old: bool, is_mixed: bool
     ) -> _Moment:
         now, release = time.monotonic(), self._release
         ignored = {name, *excused(services, release.ill_before)}
@@ -156,6 +182,7 @@ class RouteWatch:
             at=now,
             has_new=services[name].running > 0,
             has_old=has_old and name in release.changed and not self._converged_at,
+            is_mixed=is_mixed,
             is_calm=all(one.converged or one.running >= one.desired for one in others)
             and not (site.is_starting and self._awaits_edge(now)),
             is_last=bool(self._converged_at) and is_known,
@@ -178,6 +205,10 @@ class RouteWatch:
             followed.old_work = result.state in WORKING
             return
         followed.result = result = self._judged(result)
+        if result.debug_page and result.effect is Effect.FAILS_RELEASE:
+            # One debug page is proof, unless it comes from a task that this release replaces.
+            followed.is_done = not sent.is_mixed
+            return
         is_new = result.service in self._release.changed
         may_start = is_new and (result.state, result.effect) == (
             State.SERVER_ERROR,
@@ -190,7 +221,8 @@ class RouteWatch:
             followed.streak = Streak()
         else:
             if not streak.bad:
-                progress.event(f"{result.url}: {route_verdict.problem(result)} (trying again)")
+                problem = route_verdict.observation(result) or route_verdict.problem(result)
+                progress.event(f"{result.url}: {problem} (trying again)")
             streak.add_bad(sent.at)
             seconds = route_verdict.tolerated_seconds(result, self._release.patience, has_checks)
             # Traefik may not have read the route's labels yet.
@@ -208,6 +240,8 @@ class RouteWatch:
         return is_of_edge and has_edge and now - self._edge_busy_at < RELOAD_SECONDS
 
     def _judged(self, result: RouteResult) -> RouteResult:
+        if self._release.accepts_debug_page:
+            result = replace(result, debug_page=None)
         worked = route_verdict.worked_before(result, self._release.before)
         changed = result.service in self._release.changed
         is_fronted = bool(self._site and self._site.is_fronted)

@@ -18,6 +18,8 @@ from ..records import pipelines
 from ..records import store as records
 from . import cleanup
 
+ENABLE = "traefik.enable"
+
 
 @dataclass
 class FinishCall:
@@ -30,10 +32,17 @@ class FinishCall:
     leaving: list[str] = field(default_factory=list)  # the services to remove
     keep: list[str] | None = None  # the secrets that pruning keeps
     lock_owner: Any = None
+    withheld: list[str] = field(default_factory=list)  # the services that lose their routes
 
     @property
     def has_work(self) -> bool:
         return self != FinishCall(self.stack, self.folder)
+
+
+def _without_routes(spec: dict[str, Any]) -> dict[str, Any]:
+    """Return a service's spec that the edge ignores. A label restarts no task."""
+    labels = {key: text for key, text in spec["Labels"].items() if key.lower() != ENABLE}
+    return {**spec, "Labels": {**labels, ENABLE: "false"}}
 
 
 def finish(engine: Engine, call: FinishCall, dry: bool) -> dict[str, Any]:
@@ -41,6 +50,9 @@ def finish(engine: Engine, call: FinishCall, dry: bool) -> dict[str, Any]:
     stack = call.stack
     result: dict[str, Any] = {}
     done: list[object] = []
+    for name in call.withheld:
+        retried(partial(specs.update, engine, f"/services/{stack}_{name}", _without_routes))
+        done.append(name)
     if call.record:
         # An operator could mistake this temporary file for the stack's own.
         Path(call.folder, "rollout.json").unlink(missing_ok=True)

@@ -137,6 +137,7 @@ class ReleaseOutcome:
                 ]
             if broken := _route_lines(routes, Effect.FAILS_RUN):
                 failure += ["A route does not work, and a rollback would not help:", *broken]
+                failure += convergence["report"] if any(map(_is_failing_server, routes)) else []
             if smoke_failed:
                 failure += ["The smoke test failed, but not because of the release:", *findings]
             failure = failure and [_headline(plan, verdict.value), *failure]
@@ -205,6 +206,14 @@ class ReleaseOutcome:
     def rolls_back(self, plan: ReleasePlan) -> bool:
         """Whether the last good release is redeployed; Swarm rolls back only single services."""
         return self.needs_rollback(plan) and (not plan.prepare.move or self.writes is Writes.NONE)
+
+    def withheld(self, plan: ReleasePlan) -> list[str]:
+        """Return the services that lose their routes, because a first release has a debug page."""
+        if not self.deployed or plan.current is not None:
+            return []
+        results = (decode(RouteResult, route) for route in self.routes)
+        rejected = (result for result in results if result.effect is Effect.FAILS_RELEASE)
+        return sorted({result.service for result in rejected if result.debug_page})
 
     def next_step(self, plan: ReleasePlan, after: FollowUp = FollowUp.NONE) -> FollowUp:
         """Return the next follow-up. `after` is the one that has just run."""
@@ -302,6 +311,8 @@ class ReleaseOutcome:
                     for job in last["jobs_again"]
                 ]
                 lines.append(RETRY if rollback.verdict is Verdict.CONVERGED else DOCTOR)
+        if withheld := self.withheld(plan):
+            lines.insert(0, f"The routes of {', '.join(withheld)} are off until the next release.")
         return replace(self, rollback=rollback, failure=[*self.failure, *causes, *lines])
 
 

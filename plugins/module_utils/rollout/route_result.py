@@ -37,6 +37,15 @@ class Certificate(str, Enum):
     UNSEEN = "unseen"
 
 
+class DebugPage(str, Enum):
+    DJANGO = "django"
+    RAILS = "rails"
+    WERKZEUG = "werkzeug"
+    VITE = "vite"
+    NODE = "node"
+    TRACEBACK = "traceback"
+
+
 class Effect(str, Enum):
     """What a result does to its run."""
 
@@ -63,5 +72,7 @@ class RouteResult:
     wrong_in: str = ""  # where it stands, such as "a form"
     variables: list[str] = field(default_factory=list)  # those of the service that have it
     trust_setting: str = ""  # the likely setting with which the service trusts the edge
+    debug_page: DebugPage | None = None
+    filters_host: bool = False  # it serves the page for localhost, and not for the route's name
     effect: Effect = Effect.NONE
     message: str = ""

@@ -8,7 +8,16 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from urllib.parse import urlsplit
 
-from .route_result import NOT_REACHED, REFUSING, WORKING, Certificate, Effect, RouteResult, State
+from .route_result import (
+    NOT_REACHED,
+    REFUSING,
+    WORKING,
+    Certificate,
+    DebugPage,
+    Effect,
+    RouteResult,
+    State,
+)
 
 OPT_OUT = "To release without this request, give the route `check: false` in definition.yml."
 EXPECT = "If that response is right, give the route `expect: {status}` in definition.yml."
@@ -43,6 +52,23 @@ REMEDIES = {
     ),
     State.EDGE_DOWN: "To find the cause, run: ansible-playbook playbooks/doctor.yml",
 }
+DEBUG_RULE = "route-debugger"  # listed in model/lint_rules.py
+ACCEPT = f"To publish that page, list {DEBUG_RULE} under lint.ignore in definition.yml."
+# Each entry has the page's name, and the remedy.
+DEBUG_PAGES = {
+    DebugPage.DJANGO: ("Django's debug page", "Set DEBUG to False in its settings."),
+    DebugPage.RAILS: ("Rails' debug page", "Set RAILS_ENV=production."),
+    DebugPage.WERKZEUG: ("Werkzeug's debugger", "Start it without --debug and debug=True."),
+    DebugPage.VITE: (
+        "its sources through Vite's development server",
+        "Run `vite build` in the Dockerfile, and serve the result.",
+    ),
+    DebugPage.NODE: ("a traceback", "Set NODE_ENV=production."),
+    DebugPage.TRACEBACK: ("a traceback", "Turn its debug mode off."),
+}
+# The host filters of these programs end with their mode for development.
+FILTERING = (DebugPage.RAILS, DebugPage.VITE)
+ALLOW_HOST = "Add {host} to its allowed hosts (ALLOWED_HOSTS in Django)."
 CERTIFICATES = {
     Certificate.PENDING: "ACME has not delivered its certificate yet",
     Certificate.UNKNOWN_ISSUER: "the manager does not know the issuer of its certificate",
@@ -123,6 +149,8 @@ def judged(
     and `is_fronted` that clients may get the certificate of a proxy in front of the edge.
     `is_return` marks a rollback, a restore or a recovery, which fewer responses may stop.
     """
+    if (result.debug_page or result.filters_host) and not is_return:
+        return replace(result, effect=Effect.FAILS_RELEASE, message=_observed(result))
     text, remedies = problem(result), [remedy(result)]
     if is_ordinary(result) and not worked:
         text, remedies = "", []
@@ -146,7 +174,26 @@ def judged(
     elif effect in (Effect.FAILS_RELEASE, Effect.FAILS_RUN) and not is_certain:
         remedies.append(OPT_OUT)
     message = "\n".join(filter(None, [f"{result.url}: {text}.", *remedies])) if text else ""
+    if (result.debug_page or result.filters_host) and effect in (Effect.NONE, Effect.WARNING):
+        effect, message = Effect.WARNING, _observed(result)
     return replace(result, effect=effect, message=message)
+
+
+def observation(result: RouteResult) -> str:
+    """Return a route's debug page and host filter as a problem, or ""."""
+    parts = [f"shows {DEBUG_PAGES[result.debug_page][0]}"] if result.debug_page else []
+    if result.filters_host:
+        parts.append(f"serves localhost, but rejects this name with {result.status}")
+    return f"the service {result.service} {', and '.join(parts)}" if parts else ""
+
+
+def _observed(result: RouteResult) -> str:
+    """Return the message for a debug page or a host filter."""
+    remedies = [DEBUG_PAGES[result.debug_page][1]] if result.debug_page else []
+    if result.filters_host and result.debug_page not in FILTERING:
+        remedies.append(ALLOW_HOST.format(host=urlsplit(result.url).hostname))
+    remedies.append(ACCEPT if result.debug_page else EXPECT.format(status=result.status))
+    return "\n".join([f"{result.url}: {observation(result)}.", *remedies])
 
 
 def response_line(result: RouteResult) -> str:

@@ -80,6 +80,7 @@
           changed: "{{ stack_plan.work.verify.changed }}"
           before: "{{ stack_plan.recorded_routes or stack_plan.routes_before | default([]) }}"
           is_return: "{{ stack_plan.request.config.recorded > 0 }}"
+          accepts_debug_page: "{{ 'route-debugger' in stack_plan.request.config.lint_rules.ignore | default([], true) }}"
           ca: "{{ lookup('monsterstack.swarm._edge_trust') }}"
       register: stack_result
 

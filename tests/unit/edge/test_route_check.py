@@ -294,7 +294,8 @@ def rollout(
         return sent[-1]
 
     release = route_watch.Release("shop", ["web"], before)
-    watch = route_watch.RouteWatch(None, SimpleNamespace(start=start), release)
+    client = SimpleNamespace(start=start)
+    watch = route_watch.RouteWatch(None, client, client, release)
     service = swarm_service("shop_web")
     if checked:
         service["Spec"]["TaskTemplate"]["ContainerSpec"]["Healthcheck"] = {"Test": ["CMD", "a"]}

@@ -1,0 +1,72 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Request a route, and find out whether its application has a debug page or a host filter."""
+
+from __future__ import annotations
+
+import http.client
+from collections.abc import Mapping
+from dataclasses import replace
+
+from ..engine.client import EngineError
+from ..model.route_targets import Route
+from ..rollout import route_marks
+from ..rollout.route_result import WORKING, DebugPage, RouteResult, State
+from .page_client import PageClient
+from .route_requests import BROKEN, NoPathError, Response, Send
+from .route_site import Site
+
+
+class Observer(PageClient):
+    """A PageClient whose results have `debug_page` and `filters_host`."""
+
+    def _is_read(self, response: http.client.HTTPResponse) -> bool:
+        is_script = "javascript" in response.headers.get("Content-Type", "")
+        return response.status >= 400 or is_script or super()._is_read(response)
+
+    def _inspected(
+        self, result: RouteResult, route: Route, url: str, response: Response
+    ) -> RouteResult:
+        page = result.debug_page or route_marks.debug_page(response.status, response.body)
+        return replace(super()._inspected(result, route, url, response), debug_page=page)
+
+    def _through(
+        self, site: Site, proxy: tuple[str, int], route: Route, result: RouteResult
+    ) -> RouteResult:
+        result = super()._through(site, proxy, route, result)
+        if route.is_grpc or result.state not in (*WORKING, State.SERVER_ERROR):
+            return result
+        is_public = not (route.is_guarded or (route.has_login and result.guarded))
+
+        def through_edge(url: str, headers: Mapping[str, str]) -> Response:
+            sock = self._connect(proxy, route.host, self._blind)
+            return self._exchange(sock, url, headers, is_grpc=False)
+
+        try:
+            if is_public and not result.debug_page:
+                send = self._behind(route, proxy[0]) if result.guarded else through_edge
+                result = replace(result, debug_page=_debug_page(send, route))
+            if result.status in (*route_marks.REFUSALS, 404) and result.status != route.expected:
+                result = _with_host_filter(self._behind(route, proxy[0]), route, result)
+        except (NoPathError, EngineError, *BROKEN) as error:
+            if result.state is State.OK:
+                # An error of http.client may quote what the service has sent.
+                why = "its response is not HTTP" if isinstance(error, BROKEN[1]) else error
+                detail = f"a request for a debug page or a host filter failed: {why}"
+                result = replace(result, state=State.UNCHECKED, detail=detail)
+        return result if is_public else replace(result, debug_page=None)
+
+
+def _debug_page(send: Send, route: Route) -> DebugPage | None:
+    response = send(f"{route.url.rstrip('/')}/{route_marks.MISSING}", {})
+    return route_marks.debug_page(response.status, response.body)
+
+
+def _with_host_filter(send: Send, route: Route, result: RouteResult) -> RouteResult:
+    """Compare the route's page with that for localhost, which only `send` behind the edge gets."""
+    local = replace(route, host="localhost")
+    if not route_marks.filters_host(send(route.url, {}).status, send(local.url, {}).status):
+        return result
+    # The filter may hide a debug page, which the remedy for the filter alone would publish.
+    page = result.debug_page or _debug_page(send, local)
+    return replace(result, filters_host=True, debug_page=page)
