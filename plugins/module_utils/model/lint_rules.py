@@ -104,7 +104,6 @@ RULES: dict[str, Rule] = {
     ),
     "object-missing": _error("an external secret or config that the swarm does not have"),
     "network-missing": _error("an external network that the swarm does not have"),
-    "network-external": _guess("an external network in a project from `init`"),
     "network-changed": _error("a network that exists with other options: Swarm never changes one"),
     "network-bridge": _notice("a network with `driver: bridge`, which becomes an overlay network"),
     "network-rejected": _error(
@@ -150,14 +149,10 @@ RULES: dict[str, Rule] = {
         "a short name that can lead a service to another stack in a shared network"
     ),
     "route-one-node": _guess("a Traefik that sees only the containers of its own node"),
-    "route-development": _guess("a development server or its settings on a public route"),
-    "route-debugger": _guard("a debugger or a framework's debug mode on a public route"),
+    "route-development": _guess("a development server on a public route"),
+    "route-debugger": _guard("a debugger, a debug mode or a debug page on a public route"),
     "route-address": _guess(
         "with `dialect: compose`, localhost or a placeholder as the site's own address"
-    ),
-    "route-tls": _guess("with `dialect: compose`, a proxy behind the edge that ends TLS too"),
-    "route-scheme": _guess(
-        "with `dialect: compose`, a proxy behind the edge that replaces `X-Forwarded-Proto`"
     ),
     "label-unused": _notice("a label for the stack `edge` or `monitoring` that it never acts on"),
     # Data
@@ -168,7 +163,6 @@ RULES: dict[str, Rule] = {
     "database-unpinned": _guess("a database's tag without a version"),
     "database-volume": _guard("a database without a volume, whose image declares none"),
     "database-version": _guard("a database server on the data of another major version"),
-    "database-tables": _guess("a Django project that no command migrates"),
     "database-mount": _barrier("PostgreSQL 18 or later with a mount at `/var/lib/postgresql/data`"),
     "data-image-update": _notice("a pull that gives a service with data a newer image"),
     "database-wipe": replace(

@@ -5,12 +5,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ...module_utils.model.findings import Finding, error
-from . import development, django
+from . import development
 from .data import OVERRIDE
-from .model import Application, Service, place_in
+from .model import Application, Service
 from .proxies import PROXIES
 
 RULE = "route-debugger"
@@ -21,14 +21,13 @@ _OPTION = re.compile(
     r"(?<![\w-])(?:--debug(?:ger)?|--inspect(?:-brk|-wait)?|debugpy(?= --listen)|runserver_plus"
     rf"|(?:{'|'.join(_VARIABLES)})=(?i:1|true))(?![\w-]|[= ](?i:false|0)(?![\w.]))"
 )
-_IN_CODE = re.compile(r"(?m)^[^#\n]*\.run\([^)]*\b(debug *= *True)")
 
 
-def variables(application: Application, service: Service) -> dict[str, str]:
-    """Return the variables that turn a framework's debugger on, with the value for off."""
+def variables(service: Service, names: Sequence[str] = (*_VARIABLES, "DEBUG")) -> dict[str, str]:
+    """Return the variables that turn a debugger on, with the value for off."""
     values = {**service.built.variables, **service.environment}
     result = {}
-    for name in (*_VARIABLES, *django.debug_variables(application, service)):
+    for name in names:
         value = values.get(name, "")
         if off := _OFF.get(value.lower()):
             result[name] = off.upper() if value.isupper() else off
@@ -43,11 +42,6 @@ def _in_commands(application: Application, service: Service) -> Iterator[tuple[s
     for place, command in development.commands_of(application, service):
         if option := _OPTION.search(development.without_remarks(command)):
             yield place, option[0]
-        if service.context and (script := re.search(r"\bpython[\d.]* (?:-u )?(\S+\.py)", command)):
-            for file in development.files_for(service, [script[1]]):
-                text = application.text(file)
-                if call := _IN_CODE.search(text):
-                    yield place_in(file, text, call.start(1)), call[1]
     if option := _OPTION.search(service.environment.get("NODE_OPTIONS", "")):
         yield application.place_of_variable(service, "NODE_OPTIONS"), option[0]
 
@@ -60,9 +54,8 @@ def check(application: Application, service: Service) -> Iterator[Finding]:
         yield error(place, text, f"Take {words} out.", RULE)
     if not started:
         yield from development.check_server(application, service)
-    switched_on = variables(application, service)
     has_override = any(path.name == OVERRIDE for path in application.paths)
-    for variable, off in switched_on.items():
+    for variable, off in variables(service, _VARIABLES).items():
         text = f"{variable} turns the debugger of {name} on, on a public route"
         remedy = (
             f'Write {variable}: "{off}" under services.{name}.environment in '
@@ -72,7 +65,3 @@ def check(application: Application, service: Service) -> Iterator[Finding]:
         if variable in service.environment:
             place = application.place_of_variable(service, variable)
         yield error(place, text, remedy, RULE)
-    yield from development.check_variables(application, service, switched_on)
-    if place := django.constant_debug(application, service):
-        text = f"{name} runs with DEBUG = True on a public route"
-        yield error(place, text, "Write DEBUG = False, or read it from a variable.", RULE)

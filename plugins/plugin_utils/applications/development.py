@@ -7,17 +7,14 @@ from __future__ import annotations
 import json
 import os
 import re
-from collections import Counter
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
 from ...module_utils.model.findings import Finding, warning
 from ...module_utils.stackfile.schema import as_mapping
-from .env_advice import as_sentence, to_set
 from .model import Application, Service, place_in
-from .sources import Sources
 
 RULE = "route-development"
 _SERVER = re.compile(
@@ -36,7 +33,6 @@ _BRANCH = re.compile(
 _REMARK = re.compile(
     r"""(?m)(?:^|(?<=\s))#.*|\b(?:echo|printf) (?:"[^"\n]*"|'[^'\n]*'|[^;&|\n])*"""
 )
-_LIVE = re.compile(r"(?i)(?<![\w./-])(?:prod(?:uction)?|prd|live)(?![\w/-]|\.\w)")
 _PRODUCTION = re.compile(r"(?i)0|false|off|no|prod(?:uction)?")
 
 
@@ -146,42 +142,9 @@ def production_defaults(service: Service) -> Iterator[tuple[str, bool, str]]:
                 yield name, is_argument, default
 
 
-def _for_production(application: Application, service: Service, key: str, value: str) -> str:
-    """Return the opposite of a value for development, or "" if the project names none."""
-    right = {"1": "0", "on": "off", "yes": "no", "true": "false"}.get(value.lower(), "")
-    if not right:
-        files = [*application.folder.glob(".env*"), *application.folder.glob("*.y*ml")]
-        texts = [application.text(file) for file in (*files, *service.env_files)]
-        texts += Sources(service.context).texts.values() if service.context else ()
-        offers = re.compile(rf"(?i)(?<![a-z])(?:{re.escape(key)}|{value})(?![a-z])")
-        lines = (line for text in texts for line in text.splitlines() if offers.search(line))
-        named = Counter(one for line in lines for one in _LIVE.findall(line))
-        # A framework defines these variables, and their values.
-        is_standard = re.fullmatch(r"(?:NODE|RAILS|RACK|FLASK|ASPNETCORE|DOTNET)_ENV\w*", key)
-        if named and not is_standard:
-            return str(named.most_common(1)[0][0])
-        right = "production" if is_standard else ""
-    return right.upper() if value.isupper() else right.title() if value.istitle() else right
-
-
 def check_server(application: Application, service: Service) -> Iterator[Finding]:
     """Warn of a development server on a public route."""
     name = service.name
     if found := development_server(application, service):
         text = f"{name} runs a development server ({found[1]}) on a public route"
         yield warning(found[0], text, "Build and start it for production.", RULE)
-
-
-def check_variables(
-    application: Application, service: Service, reported: Collection[str]
-) -> Iterator[Finding]:
-    """Warn of the variables for development on a public route, apart from those in `reported`."""
-    name = service.name
-    for key, value in service.environment.items():
-        if _DEBUG.fullmatch(f"{key}={value}") and key not in reported:
-            right = _for_production(application, service, key, value)
-            edit = f"write {key}={right}" if right else "write its value for production"
-            remedy = as_sentence(to_set(application, service, key, right) or edit)
-            text = f"{name} runs with {key}={value} on a public route"
-            place = application.place_of_variable(service, key)
-            yield warning(place, text, remedy, RULE)

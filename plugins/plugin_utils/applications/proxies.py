@@ -15,7 +15,7 @@ from ...module_utils.dialect.files import Interpolation
 from ...module_utils.stackfile.route_labels import rules_of
 from ...module_utils.stackfile.schema import as_list, as_mapping, networks_of, source_of
 from .kinds import is_console
-from .model import Application, Service, Target, place_in
+from .model import Application, Service, Target
 
 PROXIES = re.compile(r"nginx(?:-unprivileged|-proxy)?|openresty|caddy|traefik|haproxy|httpd")
 # These images only get certificates for a proxy.
@@ -46,15 +46,15 @@ _LABEL_PORT = re.compile(r"traefik\.http\.services\.[^.]+\.loadbalancer\.server\
 class Proxy:
     """A proxy's behaviour.
 
-    `tls` has (FILE:LINE, remedy) for each setting that makes it end TLS or redirect to HTTPS, and
-    `scheme` the same for each that hides the edge's X-Forwarded-Proto. `site_variable` is the
-    variable that holds a Caddyfile's address. An upstream's port is 0 if it is unknown.
+    `tls` says that it ends TLS or redirects to HTTPS, and `scheme` that it is a Traefik that hides
+    the edge's X-Forwarded-Proto. `site_variable` is the variable that holds a Caddyfile's address.
+    An upstream's port is 0 if it is unknown.
     """
 
     upstreams: set[Target] = field(default_factory=set)
     does_more: bool = False
-    tls: list[tuple[str, str]] = field(default_factory=list)
-    scheme: list[tuple[str, str]] = field(default_factory=list)
+    tls: bool = False
+    scheme: bool = False
     site_variable: str = ""
 
     @property
@@ -75,15 +75,14 @@ def proxies_of(application: Application) -> dict[str, Proxy]:
         for path, text in files.items():
             text = re.sub(r"(?m)(?:^|(?<=\s))#.*|\r", "", text)
             if "caddyfile" in path.lower():
-                _read_caddy(proxy, application, service, path, text)
+                _read_caddy(proxy, application, service, text)
             elif is_proxy and re.search(r"\b(?:server|location|upstream)\b[^;{]*\{", text):
-                _read_nginx(proxy, application, service, path, text)
+                _read_nginx(proxy, application, service, text)
         if service.program in ("traefik", "nginx-proxy"):
             _read_labels(proxy, application, service, "".join(files.values()))
         elif to := re.search(r"caddy reverse-proxy .*--to[= ](\S+)", service.command):
             _add_upstream(proxy, application, service, to[1])
-            if re.search(r"--from[= ](?!http://|:)", service.command):
-                proxy.tls.append((application.place(service, "command"), "Write --from :80."))
+            proxy.tls |= bool(re.search(r"--from[= ](?!http://|:)", service.command))
         if is_proxy or proxy.tls or proxy.site_variable:
             found[name] = proxy
     return found
@@ -135,9 +134,7 @@ def _add_upstream(proxy: Proxy, application: Application, service: Service, addr
     proxy.does_more = True
 
 
-def _read_nginx(
-    proxy: Proxy, application: Application, service: Service, path: str, text: str
-) -> None:
+def _read_nginx(proxy: Proxy, application: Application, service: Service, text: str) -> None:
     groups = dict(re.findall(r"\bupstream\s+(\S+)\s*\{([^}]*)\}", text))
     for address in re.findall(r"\b(?:proxy|fastcgi|uwsgi|grpc)_pass\s+([^;\s]+)", text):
         group = groups.get(re.sub(r"^\w+://|/.*", "", address), "")
@@ -148,19 +145,10 @@ def _read_nginx(
     )
     directives = (" ".join(part.split()) for part in re.split(r"[;{}]", served))
     proxy.does_more |= not all(_PASSING["nginx"].fullmatch(one) for one in directives if one)
-    for found in re.finditer(r"\blisten\s[^;]*\bssl\b|\b(return\s+30\d\s+https://\$)", text):
-        remedy = "Remove this redirect." if found[1] else "Write `listen 80;`, without ssl_*."
-        proxy.tls.append((place_in(path, text, found.start()), remedy))
-    for found in re.finditer(
-        r"(?i)proxy_set_header\s+X-Forwarded-Proto\s+\"?(\$scheme|http)\b", text
-    ):
-        remedy = f"Write $http_x_forwarded_proto instead of {found[1]}."
-        proxy.scheme.append((place_in(path, text, found.start()), remedy))
+    proxy.tls |= bool(re.search(r"\blisten\s[^;]*\bssl\b|\breturn\s+30\d\s+https://\$", text))
 
 
-def _read_caddy(
-    proxy: Proxy, application: Application, service: Service, path: str, text: str
-) -> None:
+def _read_caddy(proxy: Proxy, application: Application, service: Service, text: str) -> None:
     for address in re.findall(r"\b(?:reverse_proxy|php_fastcgi)(?: +[/@*]\S*)? +(\S+)", text):
         _add_upstream(proxy, application, service, address)
     # A directive of a file without braces starts its line too, so only the first line is a site.
@@ -177,11 +165,7 @@ def _read_caddy(
             proxy.site_variable = variable[1]
         names = address.replace(",", " ").split() or ["unset"]
         if not all(re.fullmatch(r"http://.*|.*:80|:(?!443$)\d+", name) for name in names):
-            proxy.tls.append((place_in(path, text, site.start()), "Write :80 as the address."))
-    passes = re.search(r"\breverse_proxy\b", text)
-    if passes and not re.search(r"trusted_proxies|header_up X-Forwarded-Proto (?!\{sch)", text):
-        remedy = "Write `trusted_proxies private_ranges` in a block of this reverse_proxy."
-        proxy.scheme.append((place_in(path, text, passes.start()), remedy))
+            proxy.tls = True
 
 
 def labelled_port(service: Service) -> int:
@@ -217,9 +201,6 @@ def _read_labels(proxy: Proxy, application: Application, service: Service, files
             re.fullmatch(r"Host\([^)]*\)( *\|\| *Host\([^)]*\))*", r) for r in rules
         )
         proxy.does_more |= any(not _HARMLESS.fullmatch(one) for one in re.findall(r"[^,\s]+", used))
-    if 443 in [port.published for port in service.ports] or re.search("redirection|acme", settings):
-        remedy = "Let its routers serve plain HTTP on port 80, without a redirect or certificates."
-        proxy.tls.append((application.place(service, "command"), remedy))
-    if service.program == "traefik" and "forwardedheaders" not in settings:
-        remedy = "Add --entrypoints.NAME.forwardedheaders.trustedips=10.0.0.0/8."
-        proxy.scheme.append((application.place(service, "command"), remedy))
+    proxy.tls |= 443 in [port.published for port in service.ports]
+    proxy.tls |= bool(re.search("redirection|acme", settings))
+    proxy.scheme = service.program == "traefik" and "forwardedheaders" not in settings

@@ -186,7 +186,7 @@ class _Planner:
                 subject = f"The build argument {name}" if is_argument else name
                 reason = f"{subject} was for development, and is now {value}, as in the Dockerfile."
                 self._change(service, [*keys, name], value, reason)
-        switched_on = debuggers.variables(application, service)
+        switched_on = debuggers.variables(service)
         for name, off in switched_on.items() if service.name in self.front else ():
             path = ("services", service.name, "environment", name)
             if not any(change.path == path for change in self.result.changes):

@@ -88,10 +88,6 @@ def test_a_wipe_counts_where_a_task_runs_it(tmp_path, keys, files, expected):
     assert levels(tmp_path, "database-wipe", {"build": ".", **keys}, files) == expected
 
 
-DJANGO = {
-    "shop/wsgi.py": "setdefault('DJANGO_SETTINGS_MODULE', 'shop.settings')",
-    "shop/settings.py": "DEBUG = env.bool('DEBUG', False)",
-}
 DEBUGGERS = {
     "Flask's option": ({"command": "flask --debug run"}, {}, "error"),
     "Node's option": ({"command": "node --inspect=0.0.0.0:9229 a.js"}, {}, "error"),
@@ -103,9 +99,6 @@ DEBUGGERS = {
         {"Dockerfile": "FROM a\nENV FLASK_DEBUG=1"},
         "",
     ),
-    "Django": ({"environment": {"DEBUG": "1"}}, DJANGO, "error"),
-    "the code": ({"command": "python a.py"}, {"a.py": "app.run(port=80, debug=True)"}, "error"),
-    "code that does not run": ({"command": "gunicorn a"}, {"a.py": "app.run(debug=True)"}, ""),
     "an unknown program's variable": ({"environment": {"DEBUG": "1"}}, {}, ""),
     "a development server": ({"command": "manage.py runserver"}, {}, ""),
     "an option that is off": ({"command": "serve --debug=false"}, {}, ""),
@@ -119,6 +112,7 @@ def test_a_debugger_is_an_error_only_on_a_public_route(tmp_path, keys, files, ex
     assert levels(*given, [ROUTE | {"allow": ["192.0.2.0/24"]}]) == ""
 
 
-def test_init_turns_a_frameworks_debug_variable_off(tmp_path):
-    site = Site(tmp_path, {"compose.yml": compose(web=WEB | {"environment": ["APP_DEBUG=true"]})})
-    assert (site.services()["web"]["environment"], site.findings()) == ({"APP_DEBUG": "false"}, [])
+@pytest.mark.parametrize("name", ["APP_DEBUG", "DEBUG"])
+def test_init_turns_a_debug_variable_off(tmp_path, name):
+    site = Site(tmp_path, {"compose.yml": compose(web=WEB | {"environment": [f"{name}=true"]})})
+    assert (site.services()["web"]["environment"], site.findings()) == ({name: "false"}, [])

@@ -135,54 +135,12 @@ def test_an_address_in_an_unknown_variable_is_reported(tmp_path):
     ]
 
 
-def test_an_address_is_rewritten_in_variables_and_reported_elsewhere(tmp_path):
+def test_an_address_is_rewritten_in_variables(tmp_path):
     url = "http://localhost:8000"
     values = dict.fromkeys(("APP_URL", "JWT_ISSUER", "MAIL_LINK", "INTERNAL_URL"), url)
     web = {"image": "web", "ports": ["8000:8000"], "environment": values}
-    login = {
-        "image": "a",
-        "environment": {"CLIENTS": f"a={url}/b"},
-        "volumes": ["./a.json:/a.json"],
-    }
-    site = Site(tmp_path, {"compose.yml": compose(web=web, login=login), "a.json": json.dumps(url)})
+    site = Site(tmp_path, {"compose.yml": compose(web=web)})
     assert list(site.services()["web"]["environment"].values()) == ["https://blog.test"] * 3 + [url]
-    assert [place for _rule, place in site.warnings()] == ["compose.yml:18", "a.json:1"]
-
-
-@pytest.mark.parametrize(
-    ("setting", "code", "advised"),
-    [
-        ("APP_ENV=dev", "APP_ENV: Literal['dev', 'prod']", ["prod"]),
-        ("ENV=dev", "if mode not in ('dev', 'live'): fail()", ["live"]),
-        ("APP_ENV=development", "", []),
-        ("NODE_ENV=dev", "", ["production"]),
-        ("ASPNETCORE_ENVIRONMENT=Development", "", ["Production"]),
-        ("DEBUG=TRUE", "", ["FALSE"]),
-    ],
-)
-def test_the_advice_suggests_only_a_mode_that_the_project_supports(
-    tmp_path, setting, code, advised
-):
-    files = {"compose.yml": compose(web={**BUILT, "environment": [setting]}), "Dockerfile": IMAGE}
-    (found,) = Site(tmp_path, {**files, "a.py": code}).of_rule("route-development")
-    assert re.findall(r"=(\w+)", found.remedy) == advised
-
-
-def test_a_framework_gets_a_warning_until_it_trusts_the_edge(tmp_path):
-    site = Site(tmp_path, CASES / "proxy-scheme")
-    assert site.warnings() == [("route-scheme", "bootstrap/app.php")]
-    (tmp_path / "bootstrap/app.php").write_text(site.findings()[0].remedy)
-    assert site.warnings() == []
-
-
-@pytest.mark.parametrize(
-    ("server", "count"), [("gunicorn a", 0), ("./start.sh", 0), ("daphne a", 1)]
-)
-def test_django_gets_a_scheme_warning_unless_its_server_trusts_the_edge(tmp_path, server, count):
-    files = {"Dockerfile": IMAGE, "a/settings.py": "MIDDLEWARE = ['csrf.CsrfViewMiddleware']"}
-    files["start.sh"] = "#!/bin/sh\nexec gunicorn a"
-    site = Site(tmp_path, {"compose.yml": compose(web={**BUILT, "command": server}), **files})
-    assert len(site.of_rule("route-scheme")) == count
 
 
 @pytest.mark.parametrize("case", ["ambiguous-web", "console-public"])
@@ -234,11 +192,11 @@ def test_an_edit_of_a_file_with_cr_line_ends_keeps_the_other_lines():
     assert env_text.with_value(text, "B", "2", [kind]) == "A=1\r# note\rB=2\rC=3\r"
 
 
-def test_the_lint_repeats_inits_external_network_and_dotenv_warnings(tmp_path):
+def test_the_lint_repeats_inits_dotenv_warning(tmp_path):
     document = {"services": {"web": {**WEB, "command": "${A:-b}", "networks": ["n"]}}}
     document["networks"] = {"n": {"external": True}}
     site = Site(tmp_path, {"docker/compose.yml": json.dumps(document), ".env": "A=1"})
-    assert [rule for rule, _place in site.warnings()] == ["network-external", "env-unread"]
+    assert [rule for rule, _place in site.warnings()] == ["env-unread"]
     assert site.plan.predicted == site.findings()
 
 

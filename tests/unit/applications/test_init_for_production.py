@@ -8,11 +8,6 @@ from tests.unit.oracles import needs_compose
 BUILT = {"build": ".", "ports": ["3000:8000"]}
 
 
-def named(site):
-    """Return the places of the warnings."""
-    return [place for _rule, place in site.warnings()]
-
-
 IMAGE = "FROM node\nARG NODE_ENV=production\nENV NODE_ENV $NODE_ENV\nCOPY . .\n"
 SERVES = f'{IMAGE}EXPOSE 8000\nCMD ["node", "a.js"]'
 # Each row has a Dockerfile, a command, whether the command stays, and NODE_ENV on the server.
@@ -40,92 +35,6 @@ def test_development_settings_are_replaced_only_for_a_production_image(
     theirs, ours = site.by_compose()["services"]["web"], site.services()["web"]
     assert bool(theirs.get("command")) == bool(ours.get("command")) == stays
     assert ours["environment"] == theirs["build"]["args"] == {"NODE_ENV": mode}
-    assert bool(site.warnings()) == (mode == "development")
-
-
-WSGI = "os.environ.setdefault('DJANGO_SETTINGS_MODULE', 'shop.settings')"
-
-
-def django(folder, settings="", files=(), **keys):
-    texts = {"Dockerfile": "FROM python\nCOPY . .\nCOPY bin /bin", "shop/wsgi.py": WSGI}
-    texts |= {"compose.yml": compose(web={**BUILT, **keys}), "shop/settings.py": settings}
-    return Site(folder, texts | dict(files))
-
-
-@pytest.mark.parametrize(
-    ("settings", "rule"),
-    [
-        ('ALLOWED_HOSTS = ["localhost", "[::1]"]', "route-address"),
-        ("ALLOWED_HOSTS = []", "route-address"),
-        ('ALLOWED_HOSTS = [".og.test"]', "route-address"),
-        ('ALLOWED_HOSTS = [".blog.test"]', ""),
-        ('ALLOWED_HOSTS = ("*",)', ""),
-        ('ALLOWED_HOSTS = [os.environ["HOST"]]', ""),
-        ("ALLOWED_HOSTS = []\nALLOWED_HOSTS.extend(more)", ""),
-        ("ALLOWED_HOSTS = []\nfrom .local import *", ""),
-        ("DEBUG = True\nif DEBUG: pass", "route-debugger"),
-        ("DEBUG = True\nif server: DEBUG = False", ""),
-        ("DEBUG = (", ""),
-    ],
-)
-def test_hard_coded_django_hosts_and_debug_mode_are_reported(tmp_path, settings, rule):
-    site = django(tmp_path, settings, command="manage.py migrate")
-    found = [(one.rule, one.where) for one in site.findings()]
-    assert found == [(rule, f"{tmp_path}/shop/settings.py:1")] * bool(rule)
-
-
-def test_the_file_in_django_settings_module_is_checked(tmp_path):
-    environment = {"DJANGO_SETTINGS_MODULE": "shop.live"}
-    site = django(tmp_path, "", {"shop/live.py": "\nDEBUG = True"}, environment=environment)
-    assert [one.where for one in site.of_rule("route-debugger")] == [f"{tmp_path}/shop/live.py:2"]
-
-
-@pytest.mark.parametrize(
-    ("command", "is_named"),
-    [("gunicorn a", True), ("run.sh", False), ("uwsgi /srv/etc/a.ini", False)],
-)
-def test_a_django_project_that_never_migrates_is_reported(tmp_path, command, is_named):
-    files = dict.fromkeys(("bin/run.sh", "etc/a.ini"), "manage.py migrate")
-    assert len(named(django(tmp_path, "DATABASES = {}", files, command=command))) == is_named
-
-
-def test_a_django_project_without_a_database_needs_no_migration(tmp_path):
-    assert named(django(tmp_path, command="gunicorn a")) == []
-
-
-# Each row has a line of the env file, the variables on the server, and whether the lint names it.
-UNSET = [
-    ("# CSRF_TRUSTED_ORIGINS=https://a.b", {"CSRF_TRUSTED_ORIGINS": "https://new.test"}, False),
-    ("LD_CSRF_TRUSTED_ORIGINS=", {"LD_CSRF_TRUSTED_ORIGINS": "https://new.test"}, False),
-    ("CSRF_TRUSTED_ORIGINS=https://a.b", {"CSRF_TRUSTED_ORIGINS": "https://a.b"}, False),
-    ("#PREFERRED_URL_SCHEME=", {"PREFERRED_URL_SCHEME": "https"}, False),
-    ("#LDAP_SERVER_SCHEME=", {}, False),
-    ("#ALLOWED_HOSTS=", {}, False),
-    ("#AUTH0_DOMAIN=", {}, False),
-    ("#WEB_FQDN=", {}, True),
-    ("#ENABLE_HTTPS=1", {}, True),
-    ("#BASE_URL=\nAPP_URL=http://localhost", {"APP_URL": "https://new.test"}, False),
-    ("BASE_URL=replace-me", {"BASE_URL": "https://new.test"}, False),
-    ("BASE_URL=https://mysite.org", {"BASE_URL": "https://mysite.org"}, True),
-    ("LLM_BASE_URL=replace-me", {"LLM_BASE_URL": "replace-me"}, True),
-]
-
-
-@pytest.mark.parametrize(("line", "expected", "is_named"), UNSET)
-def test_an_optional_setting_is_filled_in_only_if_its_value_is_certain(
-    tmp_path, line, expected, is_named
-):
-    site = Site(tmp_path, {"compose.yml": compose(web={**WEB, "env_file": "a"}), "a": line})
-    assert site.services(host="new.test")["web"].get("environment", {}) == expected
-    assert named(site) == ["a:1"] * is_named
-
-
-def test_a_pass_through_variable_is_set_and_one_in_the_readme_is_reported(tmp_path):
-    readme = "\n  WEB_SITE_DOMAIN: example.com\n  WEB_URL_SCHEME=a\n  SITE_URL=b\n"
-    web = {**WEB, "environment": ["NGINX_SERVER_SCHEME"]}
-    site = Site(tmp_path, {"compose.yml": compose(web=web), "README.md": readme})
-    assert site.services()["web"]["environment"] == {"NGINX_SERVER_SCHEME": "https"}
-    assert named(site) == ["README.md:2", "README.md:3"]
 
 
 OLD = "db:/var/lib/postgresql/data"
@@ -171,7 +80,6 @@ def test_a_kept_traefik_trusts_the_edge_unless_it_has_a_file(tmp_path, keys, tru
     site = Site(tmp_path, {"compose.yml": services, ".env": "TOKEN=k7Qx", "a.yml": "a: b"})
     command = site.by_compose()["services"]["proxy"]["command"]
     assert command == [OPTIONS[0], "--pilot.token=k7Qx", *[TRUST] * trusts]
-    assert ("route-scheme" in dict(site.warnings())) != trusts
     assert "k7Qx" not in (tmp_path / OVERRIDE).read_text()
 
 

@@ -228,16 +228,10 @@ def test_compose_reads_the_override_as_a_release_does(tmp_path, case, options, t
     ("case", "options", "expected"),
     [
         ("dev-file", {}, []),
-        ("proxy-scheme", {}, [("route-scheme", "site.conf:6")]),
-        (
-            "own-tls",
-            {"service": "proxy"},
-            [("route-tls", "Caddyfile:1"), ("route-scheme", "Caddyfile:2")],
-        ),
         (
             "dev-file",
             {"compose_file": ["compose.yml"]},
-            [("route-development", "compose.yml:5"), ("route-development", "compose.yml:6")],
+            [("route-development", "compose.yml:5")],
         ),
     ],
 )
@@ -303,7 +297,6 @@ def test_a_proxy_is_left_out_only_if_it_does_nothing_but_tls(tmp_path, image, te
     site = Site(tmp_path, {"compose.yml": services, name: text})
     assert site.target == ("proxy:80" if is_kept else "app:8000")
     assert set(site.services()) == {"app", "api", *(["proxy", "certbot"] if is_kept else [])}
-    assert ("route-tls" in dict(site.warnings())) == is_kept
 
 
 @needs_compose
