@@ -22,6 +22,8 @@ from .on_server import ServerApplication
 from .proxies import Proxy, proxies_of
 from .sources import Sources
 
+OVERRIDE = data.OVERRIDE
+
 
 def behind(
     application: Application, proxies: Mapping[str, Proxy], routed: Iterable[str]

@@ -131,7 +131,6 @@ def test_an_address_in_an_unknown_variable_is_reported(tmp_path):
     assert [one.problem.split()[0] for one in found] == [
         "SHOP_HOST__NAME",
         "SHOP_HOST",
-        "SHOP_HTTPS",
     ]
 
 

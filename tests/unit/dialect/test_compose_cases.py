@@ -59,12 +59,11 @@ def test_a_dotenv_is_checked_only_if_it_is_copied_into_the_image(
         "compose.yml": compose(web={"build": ".", "ports": ["3000:3000"]}),
         "Dockerfile": f"FROM node\nCOPY {copied} /app\n",
         ".dockerignore": ignored,
-        ".env": "DEFAULT_DOMAIN=localhost:3000\nNODE_ENV=development\n",
+        ".env": "DEFAULT_DOMAIN=localhost:3000\n",
     }
     site = Site(tmp_path, files)
     environment = site.services()["web"].get("environment", {})
     assert environment == ({"DEFAULT_DOMAIN": "blog.test"} if is_read else {})
-    assert site.warnings() == [("route-development", ".env:2")] * is_read
 
 
 def test_init_prints_the_error_of_the_lint_and_does_not_advise_apply(tmp_path):

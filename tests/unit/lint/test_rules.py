@@ -570,7 +570,7 @@ def test_every_rule_has_a_case() -> None:
     elsewhere |= {"compose-default", "health-own-name", "route-one-node"}
     elsewhere |= {"compose-built"}  # test_compose_accepted.py
     # test_init_for_servers.py
-    elsewhere |= {f"route-{end}" for end in ("development", "address", "tls", "scheme")}
+    elsewhere |= {f"route-{end}" for end in ("development", "address")}
     elsewhere |= {"port-withheld", "port-undeclared", "volume-overridden"}
     # test_data_images.py and test_hidden_code.py
     elsewhere |= {"database-unpinned", "database-mount", "data-image-update"}
@@ -578,8 +578,8 @@ def test_every_rule_has_a_case() -> None:
     elsewhere |= {"container-database", "container-data"}  # test_container_data.py
     elsewhere |= {"route-access"}  # test_lint_labels.py
     # test_init_keeps_data.py, test_init_advice.py, test_init_for_*.py
-    elsewhere |= {"mount-data", "mount-dropped", "database-volume", "database-tables"}
-    elsewhere |= {"secret-known", "env-unread", "env-built", "network-external"}
+    elsewhere |= {"mount-data", "mount-dropped", "database-volume"}
+    elsewhere |= {"secret-known", "env-unread", "env-built"}
     elsewhere |= {"data-abandoned", "database-version"}  # tests/unit/volumes
     elsewhere |= {"env-lost"}  # test_supplied.py
     elsewhere |= {"env-dollar", "env-number"}  # test_typed_values.py
