@@ -9,6 +9,12 @@ from tests.machines.command import warnings_in
 
 pytestmark = pytest.mark.machines
 
+DJANGO_SETTINGS = """
+import os
+SECRET_KEY = os.environ["SECRET_KEY"]
+DATABASES["default"]["NAME"] = "/data/db.sqlite3"
+"""
+
 
 def test_an_ordinary_site_is_released_and_rolled_back_without_a_warning(site):
     site.set_up()
@@ -33,8 +39,7 @@ class Django(defaults.InitSite):
 
     def create(self):
         growth.Repository.create(self)
-        notes.start_project(self, 'import os\nSECRET_KEY = os.environ["SECRET_KEY"]\n')
-        self.edit(notes.SETTINGS, "BASE_DIR / 'db.sqlite3'", "'/data/db.sqlite3'")
+        notes.start_project(self, DJANGO_SETTINGS)
         self.add_services(web={"volumes": [".:/app", "data:/data"], "env_file": ".env"})
 
 
