@@ -23,7 +23,11 @@ def rows(path, text=None):
 class Handler(BaseHTTPRequestHandler):
     def do_GET(self):
         kind, path = self.target()
-        if kind == "files":
+        if (HERE / "local").exists() and self.headers["Host"] != "localhost":
+            self.respond("unknown host", 403)
+        elif (HERE / "debug").exists() and kind:
+            self.respond("Traceback (most recent call last):", 500)
+        elif kind == "files":
             files = (file for file in path.rglob("*") if file.is_file())
             self.respond({str(file.relative_to(path)): file.read_text() for file in files})
         elif kind == "rows":

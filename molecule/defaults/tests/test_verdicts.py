@@ -68,6 +68,26 @@ def test_a_first_release_with_500_fails_and_a_later_one_with_400_is_rolled_back(
     assert site.status() == 200
 
 
+def test_a_debug_page_is_taken_off_the_edge_and_a_host_filter_fails_the_release(make_site):
+    site = make_site(defaults.InitSite)
+    site.set_up()
+    site.write("debug", "")
+    site.commit("Show tracebacks")
+    run = site.run("deploy")
+    assert (run.code, "route-debugger" in run.output) == (2, True), run.output
+    until(lambda: site.status() == 404, 30, "the end of the route")
+
+    (site.folder / "debug").rename(site.folder / "local")
+    site.commit("Serve only localhost")
+    run = site.run("deploy", "--stack-patience", "30")
+    assert (run.code, released(run)["routes"][0]["filters_host"]) == (2, True), run.output
+
+    (site.folder / "local").unlink()
+    site.commit("Serve every name")
+    site.succeed("deploy")
+    assert site.page() == "one"
+
+
 def test_a_compose_worker_is_started_again_and_a_script_is_not(make_site):
     site = make_site(defaults.InitSite)
     worker = {"image": defaults.python_image(), "command": WORKER}

@@ -76,7 +76,10 @@ def translate(
     """Translate a project that was loaded with this `interpolation`."""
     result, file = Translation(), next(iter(project.texts))
     try:
+        of_includes = set(interpolation.unset)
         result.document = _merged(project, interpolation, settings.values)
+        optional = interpolation.unset - of_includes - interpolation.required.keys()
+        interpolation.unset -= _replaced(project, settings.values, optional)
     except ComposeError as problem:
         return Translation(errors=[error(file, str(problem), "Correct it.")])
     for found in interpolation.findings(project.texts):
@@ -109,6 +112,18 @@ def move_to_plan(stack: StackFile) -> None:
         problems = (found.problem for found in told if found.where == f"service {name}")
         entry.changes += dict.fromkeys(text.partition(";")[0] for text in problems)
     stack.document = with_notes(stack.document, notes)
+
+
+def _replaced(project: includes.Project, values: Mapping[str, str], unset: set[str]) -> set[str]:
+    """Return the `unset` variables that stand only in values which a later file replaces."""
+    if not unset or len(project.documents) < 2:
+        return set()
+    marks = {name: f"unset.{name}.unset" for name in unset}
+    try:
+        merged = str(_merged(project, Interpolation(), {**values, **marks}))
+    except ValueError:  # a mark is no valid port
+        return set()
+    return {name for name, mark in marks.items() if mark not in merged}
 
 
 def _merged(

@@ -116,7 +116,10 @@ def check_binds(service: Service, swarm: Swarm) -> Iterator[Finding]:
         remedy = "Write files as configs, and the full path of folders that the nodes have."
         if relative[0].startswith("~"):
             text = f"mounts {relative[0]}, and Swarm knows no home folder on the nodes"
-            remedy = f"Mount a named volume for data. {remedy}"
+            remedy = (
+                f"Mount a named volume for data. {remedy} To drop the mount, list only the others "
+                "under `volumes: !override` in the override file."
+            )
         yield service_finding("bind-relative", service, text, remedy, relative[0])
     if not _can_move(service, swarm):
         return

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+import json
 import os
 import posixpath
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -15,10 +16,11 @@ from ...module_utils.lint.database_images import POSTGRES, POSTGRES_17
 from ...module_utils.model.findings import Finding, error
 from ...module_utils.model.references import parse_reference
 from ...module_utils.stackfile.compose import Volume
+from ...module_utils.stackfile.definition_data import OVERRIDE
 from ...module_utils.stackfile.mounts import is_within
 from ...module_utils.stackfile.relative_mounts import DATA, READ
 from .kinds import is_console, is_database
-from .model import Application, Service
+from .model import Application, Service, mount_of
 
 _CODE = re.compile(r"src|source|apps?|lib|server|client|backend|frontend|api|web|website")
 _CODE_FILE = re.compile(r".*\.(?:py|[cm]?[jt]sx?|rb|go|rs|java|exs?|cs)")
@@ -97,6 +99,25 @@ def holds_project(application: Application, mount: Volume, root: Path) -> bool:
     """Return whether a mount's source is the folder `root`, or one above it."""
     is_local = mount.source.startswith((".", str(application.folder)))
     return is_local and root.is_relative_to(application.path(mount.source))
+
+
+def check_project(
+    application: Application, service: Service, entries: Sequence[object], root: Path
+) -> Iterator[Finding]:
+    """Report a mount of the whole project among the `entries` of `volumes` for a server."""
+    for entry in entries:
+        mount = mount_of(application.interpolation.fill(entry, application.values, escape=False))
+        if holds_project(application, mount, root):
+            others = json.dumps([other for other in entries if other != entry])
+            remedy = (
+                f"Under services.{service.name} in {OVERRIDE}, write `volumes: !override {others}`"
+            )
+            if service.dockerfile:
+                file = os.path.relpath(service.dockerfile, application.path(mount.source))
+                build = json.dumps({"context": mount.source, "dockerfile": file})
+                remedy += f" and `build: {build}`. Add `COPY . {mount.target}` to that Dockerfile"
+            text = f"{service.name} mounts the whole project, which the servers do not have"
+            yield error(application.place(service, "volumes"), text, f"{remedy}.")
 
 
 def is_unused_project(

@@ -87,6 +87,8 @@ def read(
     stack = plain.read
     if not stack.findings:
         unbuilt_files.mount_opened(plain, stored)
+    if decided and stack.findings:
+        stack.findings[:] = list(decided[-1].project_mounts()) or stack.findings
     if decided and not stack.findings:
         notes = notes_of(stack.document)
         for service in notes.keys() & decided[-1].services.keys():

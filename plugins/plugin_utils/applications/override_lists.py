@@ -87,6 +87,12 @@ class OverrideLists:
                 )
                 yield error(place, text, remedy, RULE)
 
+    def project_mounts(self) -> Iterator[Finding]:
+        """Report the mounts of the whole project that would reach a server."""
+        for name, service in self._before.services.items():
+            entries = self.services[name].entries
+            yield from mounts.check_project(self._before, service, entries, self._home)
+
     def _is_readable(self, name: str) -> bool:
         """Return whether the override file keeps a service, and has no invalid value for it."""
         body = self._bodies.get(name) or {}
@@ -120,7 +126,8 @@ class OverrideLists:
         comment, is_reset = self._written_by_init(service.name)
         for mount, entry in users.items():
             is_project = mount.kind == "bind" and mounts.holds_project(before, mount, before.folder)
-            if _target(mount) in listed or is_project or _is_named(comment, mount):
+            is_laptops = is_project or (mount.read_only and mount.source.startswith("~"))
+            if _target(mount) in listed or is_laptops or _is_named(comment, mount):
                 continue
             is_later = comment and not self._as_listed and (is_reset or self._is_later(mount))
             (result.added if is_later else result.doubtful).append(entry)

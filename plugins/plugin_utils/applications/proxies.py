@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -90,8 +89,10 @@ def proxies_of(application: Application) -> dict[str, Proxy]:
 
 def _files(application: Application, service: Service, is_proxy: bool) -> Iterator[tuple[str, str]]:
     """Yield the path and text of the files that a service mounts, or that its image copies."""
-    sources = (mount.source for mount in service.mounts if mount.kind == "bind")
-    paths = [path for source in sources for path in _in_repository(application, source)]
+    local = (".", str(application.folder))
+    paths = [
+        application.path(mount.source) for mount in service.mounts if mount.source.startswith(local)
+    ]
     for entry in as_list(service.body.get("configs")):
         config = as_mapping(application.document["configs"].get(source_of(entry)))
         paths += [application.path(config["file"])] if config.get("file") else []
@@ -110,15 +111,6 @@ def _files(application: Application, service: Service, is_proxy: bool) -> Iterat
         for file in (path, *inner):
             if is_proxy or "caddyfile" in file.name.lower():
                 yield str(file), application.text(file)
-
-
-def _in_repository(application: Application, source: str) -> list[Path]:
-    """Return a mount's source. For a path on the server, return the repository's copy, if any."""
-    path = application.path(source)
-    if source.startswith(".") or path.is_relative_to(application.folder):
-        return [path]
-    copy = application.folder.joinpath(*path.parts[1:][-2:])
-    return [copy] if os.path.isfile(copy) else []
 
 
 def _add_upstream(proxy: Proxy, application: Application, service: Service, address: str) -> None:

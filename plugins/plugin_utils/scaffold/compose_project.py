@@ -25,7 +25,7 @@ from ...module_utils.preflight.stack_folders import is_override
 from ...module_utils.stackfile.definition import FILE, VARIABLE, inventory_variable
 from ...module_utils.stackfile.definition_data import Definition, lists_override
 from ...module_utils.stackfile.schema import as_list, as_mapping
-from ..applications import example_env, web_service
+from ..applications import example_env, open_values, web_service
 from ..applications import files as application_files
 from ..applications import lint as application_lint
 from ..applications.addresses import SITE, own_value
@@ -209,6 +209,7 @@ def _around(
             for name in own
         ),
         *_changes(stack, override),
+        *open_values.lines(app),
         f"HTTPS for {domain} goes to {target}, with a certificate from {signer}.",
         FORWARDED,
     ]

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.dialect.site_variable import DOMAIN
-from ...module_utils.model.findings import Finding, error
+from ...module_utils.model.findings import Finding
 from ...module_utils.stackfile.compose import Port
 from ...module_utils.stackfile.route_labels import rules_of
 from ...module_utils.stackfile.routes import full_name
@@ -23,7 +23,7 @@ from ..applications import mounts as application_mounts
 from ..applications.addresses import SITE, addresses_in, url_parts
 from ..applications.kinds import is_database, is_private, lacks_login
 from ..applications.lint import behind
-from ..applications.model import Application, Service, Target, mount_of, ports_of
+from ..applications.model import Application, Service, Target, ports_of
 from ..applications.override_lists import OTHERS_STAY
 from ..applications.proxies import COMPANIONS, Proxy, labelled_port
 from .server_mounts import MountPlan, Mounts, owner_job, user_of
@@ -160,17 +160,10 @@ class _Planner:
             self.jobs[service.name] = name
         elif mounts.written and service.body.get("user") and is_database(service):
             self._change(service, ["user"], [], "Its image's own user can write to the volume.")
-        for mount in map(mount_of, mounts.kept):
-            if application_mounts.holds_project(application, mount, root):
-                text = f"{service.name} mounts the whole project, which the servers do not have"
-                remedy = (
-                    "List its other mounts under `volumes: !override` in the override file, with "
-                    "the single files that it reads."
-                )
-                if not is_database(service):
-                    remedy += f" If it runs the project's code, build it with COPY . {mount.target}"
-                place = application.place(service, "volumes")
-                self.result.findings.append(error(place, text, remedy))
+        entries = [*mounts.kept, *mounts.entries]
+        self.result.findings += application_mounts.check_project(
+            application, service, entries, root
+        )
 
     def run_for_production(self, service: Service) -> None:
         """Return to the Dockerfile's command and settings, where they are those for production."""

@@ -33,6 +33,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.converg
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.route_result import (
     Certificate,
+    DebugPage,
     RouteResult,
     State,
 )
@@ -52,6 +53,8 @@ WEB = {"host": HOST, "service": "web", "port": 8000}
 ROUTE = Route("shop", "web", HOST, "/", 8000, "http://shop_web:8000")
 OK = RouteResult("shop", "web", ROUTE.url, State.OK, 200, certificate=Certificate.VERIFIED)
 RESPONSES = {
+    "debug": replace(OK, debug_page=DebugPage.DJANGO),
+    "filter": replace(OK, state=State.FORBIDDEN, status=403, filters_host=True),
     200: OK,
     400: replace(OK, state=State.BAD_REQUEST, status=400),
     403: replace(OK, state=State.FORBIDDEN, status=403),
@@ -269,6 +272,7 @@ def rollout(
     db_from=0,
     loopback=False,
     before=(OK,),
+    accepts=False,
 ):
     """Follow a release on a clock that needs no waiting, and return its last second and results.
 
@@ -293,7 +297,7 @@ def rollout(
         sent[-1].set_result(RESPONSES[respond(clock.now, len(sent) % replicas < new_tasks())])
         return sent[-1]
 
-    release = route_watch.Release("shop", ["web"], before)
+    release = route_watch.Release("shop", ["web"], before, accepts_debug_page=accepts)
     client = SimpleNamespace(start=start)
     watch = route_watch.RouteWatch(None, client, client, release)
     service = swarm_service("shop_web")
@@ -328,6 +332,20 @@ ROLLOUTS = {
     "400 ends it before it converges": (new_tasks_give(400), {}, 20, "fails_release"),
     "a first release keeps giving 500": (new_tasks_give(500), {"before": ()}, 100, "fails_run"),
     "a first release waits for its database": (until(70, 500), {"before": ()}, 72, "none"),
+    "a debug page ends it at once": (new_tasks_give("debug"), {"db_from": 60}, 11, "fails_release"),
+    "an accepted debug page": (new_tasks_give("debug"), {"accepts": True}, 26, "none"),
+    "only the old tasks have a debug page": (
+        lambda _now, is_new: 200 if is_new else "debug",
+        {"replicas": 3},
+        66,
+        "none",
+    ),
+    "a first release filters the host": (
+        new_tasks_give("filter"),
+        {"before": ()},
+        20,
+        "fails_release",
+    ),
     "500 ends it before it converges": (new_tasks_give(500), {}, 20, "fails_release"),
     "500 ends it at the first of 3 tasks": (
         new_tasks_give(500),

@@ -28,6 +28,14 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan im
     ReleasePlan,
     file_head,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.route_result import (
+    DebugPage,
+    RouteResult,
+    State,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.route_verdict import (
+    judged as judged_route,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.verdict import Verdict
 
 TOKEN, OLD = "shop_token_0123456789ab", "shop_token_ba9876543210"
@@ -311,6 +319,28 @@ def test_task_results_decide_the_verdict_the_next_step_and_the_rollback(row):
     assert bool(outcome.failure) == bool(why)
     assert why in " ".join(outcome.failure)
     assert "s3cret" not in str(outcome)
+
+
+DEBUG_PAGE = RouteResult("shop", "web", "https://shop.test/", State.OK, debug_page=DebugPage.DJANGO)
+
+
+@pytest.mark.parametrize(
+    ("given", "is_return", "verdict", "rolls_back", "withheld"),
+    [
+        ((running(current=None),), False, "failed", False, ["web"]),
+        ((), False, "failed", True, []),
+        ((running(current=None),), True, "converged", False, []),
+    ],
+    ids=["a first release", "a later one", "a recovery"],
+)
+def test_a_debug_page_leaves_the_edge_except_in_a_recovery(
+    given, is_return, verdict, rolls_back, withheld
+):
+    plan, route = planned(*given), judged_route(DEBUG_PAGE, False, True, is_return=is_return)
+    outcome = ended(plan, judged={"routes": [encode(route)]})
+    assert (outcome.verdict, outcome.rolls_back(plan)) == (verdict, rolls_back)
+    assert outcome.withheld(plan) == withheld
+    assert "DEBUG" in " ".join(outcome.remarks if is_return else outcome.failure)
 
 
 def test_a_finished_job_is_not_listed_as_a_running_service():
