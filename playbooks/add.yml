@@ -20,6 +20,7 @@
         domain: "{{ new_domain | default(omit) }}"
         service: "{{ service if 'service' in __typed else omit }}"
         port: "{{ http_port if 'http_port' in __typed else omit }}"
+        expose: "{{ expose if 'expose' in __typed else omit }}"
         compose_file: "{{ compose_file if 'compose_file' in __typed else omit }}"
       vars:
         __typed: "{{ hostvars.localhost.survey_command_line.typed }}"

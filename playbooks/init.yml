@@ -21,5 +21,6 @@
         email: "{{ email if 'email' in survey_command_line.typed else omit }}"
         service: "{{ service if 'service' in survey_command_line.typed else omit }}"
         port: "{{ http_port if 'http_port' in survey_command_line.typed else omit }}"
+        expose: "{{ expose if 'expose' in survey_command_line.typed else omit }}"
         compose_file: "{{ compose_file if 'compose_file' in survey_command_line.typed else omit }}"
         pipeline: "{{ pipeline if 'pipeline' in survey_command_line.typed else omit }}"

@@ -932,6 +932,12 @@ words:
     scoped: true
     help: the HTTP port in the web service's container
     playbooks: [add.yml, init.yml]
+  expose:
+    kind: text
+    several: true
+    scoped: true
+    help: what containers' ports become, each as SERVICE:PORT=site, =/PATH, =SUBDOMAIN., =public or =closed
+    playbooks: [add.yml, init.yml]
   compose_file:
     kind: path
     several: true

@@ -21,7 +21,7 @@ from . import _project_files
 SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},
     **{name: {"type": "str"} for name in ("stack", "domain", "service")},
-    "compose_file": {"type": "list", "elements": "str"},
+    **{name: {"type": "list", "elements": "str"} for name in ("compose_file", "expose")},
     "port": {"type": "int"},
 }
 
@@ -44,7 +44,7 @@ class ActionModule(_project_files.ActionModule):
         source = Path(args["path"]).resolve()
         if not source.is_dir():
             raise ValueError(f"dir: {source} is not a directory. Name that of the Compose file.")
-        names = ("domain", "service", "port", "compose_file")
+        names = ("domain", "service", "port", "compose_file", "expose")
         options = Options(**{name: args[name] for name in names if args[name]})
         stack = project.stack_name(source, args["stack"])
         if home.holds(source):

@@ -26,7 +26,7 @@ SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},
     "stack": {"type": "str"},
     **{name: {"type": "str"} for name in ("collection_url", "domain", "email", "service")},
-    **{name: {"type": "list", "elements": "str"} for name in ("host", "compose_file")},
+    **{name: {"type": "list", "elements": "str"} for name in ("host", "compose_file", "expose")},
     "port": {"type": "int"},
     "pipeline": {"type": "bool", "default": False},
 }
@@ -151,7 +151,15 @@ class ActionModule(ControllerAction):
         return plan
 
     def _ask(self, question: str) -> str:
-        try:
-            return str(self._display.prompt_until(question).decode(errors="replace"))
-        except (AnsiblePromptInterrupt, AnsiblePromptNoninteractive):
+        """Return the answer, or "" if nothing is asked. Raises ValueError after Ctrl-C."""
+        invocation = Invocation.current()
+        if invocation and invocation.yes:
             return ""
+        try:
+            answer = self._display.prompt_until(question)
+        except AnsiblePromptNoninteractive:
+            return ""
+        except AnsiblePromptInterrupt:
+            raise ValueError("Cancelled. Nothing was written.") from None
+        self._display.display("")  # Ansible does not echo the Enter key
+        return str(answer.decode(errors="replace"))

@@ -31,6 +31,10 @@ options:
   port:
     description: The port in that service's container.
     type: int
+  expose:
+    description: What ports of the containers become, each as C(SERVICE:PORT=ANSWER).
+    type: list
+    elements: str
   compose_file:
     description: The Compose files. By default they are those for production, if there are any.
     type: list

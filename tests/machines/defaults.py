@@ -136,9 +136,9 @@ class InitSite(Site):
         web = {"build": build, "ports": ["8000:8000"], "env_file": ".env"}
         self.write_document({"services": {"web": web}})
 
-    def set_up(self):
+    def set_up(self, *options):
         host = f"ops@{self.node.address}"
-        run = self.succeed("init", ".", "--host", host, "--domain", self.domain)
+        run = self.succeed("init", ".", "--host", host, "--domain", self.domain, *options)
         self._join_lab()
         return run
 

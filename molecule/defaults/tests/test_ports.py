@@ -10,11 +10,11 @@ from tests.machines.cluster import open_ports
 
 pytestmark = pytest.mark.machines
 
-WEB, REDIS = 8000, 16379
+WEB, API, REDIS = 8000, 7000, 16379
 
 
 def reachable(site):
-    return asyncio.run(open_ports(site.node.address, [WEB, REDIS], 3))
+    return asyncio.run(open_ports(site.node.address, [WEB, API, REDIS], 3))
 
 
 def define(site, **keys):
@@ -44,7 +44,7 @@ def test_a_later_redis_and_a_deleted_route_open_no_port(make_site):
 
     definition = (site.folder / site.definition).read_text()
     define(site, routes=None)
-    assert_rejected(site, "public_ports: {web: [8000]}", "--force")
+    assert "public_ports: {web: [8000]}" in site.succeed("deploy").output
     assert reachable(site) == set()
 
     site.write(site.definition, definition)
@@ -53,10 +53,24 @@ def test_a_later_redis_and_a_deleted_route_open_no_port(make_site):
     assert reachable(site) == {REDIS}
 
     define(site, public_ports=None)
-    assert_rejected(site, "public_ports: {redis: []}")
+    assert_rejected(site, "public_ports: {redis: []}", "--force")
     define(site, public_ports={"redis": []})
     site.succeed("deploy")
     assert reachable(site) == set()
 
     assert "is open to everybody again" in site.succeed("rollback").output
     assert reachable(site) == {REDIS}
+
+
+def test_a_client_reaches_its_api_at_the_rewritten_address(make_site):
+    site = make_site(defaults.InitSite)
+    build = site.document()["services"]["web"]["build"]
+    api = {"build": dict(build), "ports": [f"{API}:8000"], "environment": {"ROLE": "api"}}
+    site.add_services(api=api, web={"environment": {"BACKEND": f"http://localhost:{API}"}})
+    site.set_up("--expose", "web:8000=site,api:8000=/api")
+    site.succeed("deploy")
+
+    environment = site.environment()
+    assert (environment["BACKEND"], environment.get("ROLE")) == (f"https://{site.domain}/api", None)
+    assert site.get("/api/environment")["ROLE"] == "api"
+    assert reachable(site) == set()

@@ -1,72 +1,43 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the settings in which an application names itself as localhost."""
+"""Find the values that name localhost, and the addresses that definition.yml gives their ports."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
-from ...module_utils.stackfile.schema import pairs
-from .kinds import is_console, is_database
-from .model import Application, Service
-from .proxies import PROXIES
+from ...module_utils.dialect.site_variable import DOMAIN, site_variables
+from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.mounts import is_within
+from ...module_utils.stackfile.private_ports import declared_ports
+from ...module_utils.stackfile.route_labels import is_true
+from .kinds import is_database
+from .model import Application, Service, Target
 
 # The value to write has this in place of the site's host. No value of a variable can contain it.
 SITE = "\0"
-_LOCAL = r"(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])"
-_ENTRY = re.compile(rf"(?<![\w@/:-])(?<!\w\.)(?:(http|ws)s?://)?\.?{_LOCAL}(?::(\d+))?(?![\w.-])")
-_URL = re.compile(rf"(?:(http|ws)s?://){_LOCAL}(?::(\d+))?(/[^\s,]*)?")
-_HOST = re.compile(r"(?:localhost|127\.0\.0\.1)(?::(\d+))?")
-_PLACEHOLDER = re.compile(
-    r"(https?://)?[\w.-]*(?:\bexample\.(?:com|org|net)|\b(?:your|my)[-_.]?(?:domain|site|host)"
-    r"[\w.]*|\.(?:localhost|localtest\.me|local|lan|test)|(?i:(?:replace|change)[-_]?me))(?::\d+)?(/\S*)?"
+LOCAL = re.compile(
+    r"(?<![\w@/:-])(?<!\w\.)(?:(?P<scheme>http|ws)s?://)?\.?(?:localhost|127\.0\.0\.1|\[::1\])"
+    r"(?::(?P<port>\d+))?(?![\w.-])(?P<path>/[^\s,;\"']*)?"
 )
 _ALLOWED = re.compile(r"(?:ALLOW(?:ED)?|TRUSTED|STATEFUL|CORS|CSRF)_?\w*(?:HOST|DOMAIN|ORIGIN)S?$")
-_OWN = "APP|APPLICATION|SITE|PUBLIC|BASE|ROOT|EXTERNAL|WEB|WEBSITE|SERVER|HOME|CANONICAL|DEFAULT"
-_OWN_URL = re.compile(
-    rf"(?:^|(?:^|_)(?:{_OWN})_?)(?:UR[LI]|ORIGIN|ROOT)$|^(?:NEXT|BETTER_)?AUTH_URL$"
-)
-# Without a prefix, these names cannot mean another party's address.
-_PLAIN = re.compile(
+# These names cannot mean another party's address, so their values need no port.
+_OWN = re.compile(
     r"(?:(?:MY|APP|SITE|PUBLIC|DJANGO)_)?(?:DOMAIN(?:_NAME)?|FQDN|ALLOWED_HOSTS|CSRF_TRUSTED_ORIGINS)"
     r"|(?:APP|SITE|PUBLIC|BASE|ROOT|EXTERNAL)_URL"
 )
-_FOR_CLIENTS = re.compile(
-    "PUBLIC|EXTERNAL|CALLBACK|REDIRECT|FRONT|CLIENT|ORIGIN|DOMAIN|VITE_|REACT_"
-)
-_OWN_HOST = re.compile(
-    r"(?:^|_)(?:DOMAIN(?:_?NAME)?|FQDN|SERVER_?NAME"
-    r"|(?:PUBLIC|SITE|EXTERNAL|VIRTUAL|URL|DEFAULT)_HOST(?:_?NAME)?)$"
-)
-_ANY_HOST = re.compile(r"(?:HOST(?:_?NAME)?|DOMAIN\w*|ADDRESS)$")
-# These words mark the address of another program, or one that only the container itself uses.
-_OTHER = re.compile(
-    r"(?:^|_)(?:INTERNAL|PRIVATE|LOCAL|LISTEN|BIND|HEALTH\w*|PROXY|UPSTREAM|URLS|TEST|DB|DATABASE"
-    r"|PG\w*|POSTGRES\w*|\w*SQL|MONGO\w*|REDIS|CACHE|BROKER|\w*MQP?|\w*SEARCH|ELASTIC|SMTP|IMAP"
-    r"|E?MAIL|LDAP|SSH|OTEL|SENTRY|STATSD|XDEBUG)(?:_|$)"
-)
-_INNER = re.compile(r"INTERNAL|PRIVATE|LOCAL|LISTEN|BIND|HEALTH|PROXY|UPSTREAM|URLS|TEST")
-# Each entry has a wrong NAME=VALUE, the right value, and whether that is certain. The uncertain
-# ones may also change how a server listens.
-_URL_PARTS = (
-    (r"\w*SCHEME=http", "https", True),
-    (r"\w*PROTOCOL_\w*SSL=false", "true", True),
-    (r"\w*URL_\w*PORT=true", "false", True),
-    (r"(?:\w+_)?(?:URL|PUBLIC|EXTERNAL)_+PORT=(?!443$)\d+", "443", True),
-    (r"(?:\w+_)?(?:SITE|DOMAIN)_+PORT=(?!443$)\d+", "443", False),
-    (r"\w*PROTOCOL=http", "https", False),
-    (r"\w*(?:USE_?SSL|HTTPS)=(?:false|0)", "true", False),
-)
+# With these words, a container means to listen, or to call itself.
+_INNER = re.compile(r"INTERNAL|PRIVATE|LOCAL|LISTEN|BIND|HEALTH|UPSTREAM|URLS")
+_BLANK = re.compile(r"(?i)(?:replace|change)[-_]?me|your[-_.]?domain")
 
 
 @dataclass(frozen=True)
 class Address:
-    """A variable or build argument with the wrong host.
+    """A variable or build argument with the wrong host. `value` is the one to write, with SITE.
 
-    `value` is the one to write, with SITE. `other` is the service that it leads to on a laptop, if
-    that is not the site. `was` describes the wrong host.
+    `other` is the service that it leads to on a laptop, if clients cannot reach that on a server.
     """
 
     service: Service
@@ -75,154 +46,112 @@ class Address:
     value: str
     is_certain: bool
     other: str = ""
-    was: str = "localhost"
 
     def shown(self, domain: str) -> str:
         """Return the value to write, without a query, which may hold a token."""
         return re.sub(r"\?.*", "?…", self.value).replace(SITE, domain)
 
 
-def _by_name(key: str) -> str:
-    """Return the value for a variable whose name suggests the site's address, or ""."""
-    if _OWN_URL.search(key) or (_ALLOWED.search(key) and "ORIGIN" in key):
-        return f"https://{SITE}"
-    return SITE if _OWN_HOST.search(key) or _ALLOWED.search(key) else ""
-
-
 def own_value(name: str) -> str:
-    """Return the value for an unset variable that is certainly the site's address, or ""."""
-    return _by_name(name) if _PLAIN.fullmatch(name) else ""
+    """Return the value for a variable that is certainly the site's address, or ""."""
+    if not _OWN.fullmatch(name):
+        return ""
+    return f"https://{SITE}" if name.endswith(("URL", "ORIGINS")) else SITE
 
 
-def is_for_others(name: str) -> bool:
-    """Return whether a variable is about another program, or only for the container itself."""
-    return bool(_OTHER.search(name.upper()))
-
-
-def url_parts(service: Service) -> Iterator[tuple[str, str, bool]]:
-    """Yield the variables that may complete a host to a wrong URL.
-
-    Each is a name, the right value, and whether that is certain.
-    """
-    moved = {str(one.published) for one in service.ports if one.published != one.target}
-    for name, value in service.environment.items():
-        found = [part for part in _URL_PARTS if re.fullmatch(part[0], f"{name}={value.lower()}")]
-        # The container does not listen on the port that a laptop publishes.
-        if name.endswith("_PORT") and value in moved - {"0", "443"}:
-            found.append(("", "443", False))
-        if found and not re.search("MAIL|SMTP|S3|DB|LDAP", name):
-            _pattern, right, is_certain = found[0]
-            yield name, _spelt_like(right, value), is_certain
-
-
-def _spelt_like(word: str, old: str) -> str:
-    """Return a word in the notation of the value that it replaces."""
-    if old == "0":
-        return "1"
-    return word.upper() if old.isupper() else word.title() if old.istitle() else word
-
-
-def addresses_in(application: Application, front: Collection[str], domain: str) -> list[Address]:
-    """Return all wrong addresses. A URL that is certainly the site's is so in every variable."""
-
-    def old(one: Address) -> str:
-        return (one.service.arguments if one.is_argument else one.service.environment)[one.name]
-
-    services = application.services.values()
-    found = [one for s in services for one in addresses_of(application, s, front, domain)]
-    own = {old(one): one for one in found if one.is_certain and _URL.fullmatch(old(one))}
-    result = {(one.service.name, one.name, one.is_argument): one for one in found}
-    for service in (one for one in services if not PROXIES.fullmatch(one.program)):
+def addresses_in(
+    application: Application, definition: Definition, replaced: Collection[str] = ()
+) -> Iterator[Address]:
+    """Yield the wrong addresses. The site takes the place of the proxies in `replaced`."""
+    finder = _Finder(application, definition, replaced)
+    has_domain = re.compile(rf"(?<![\w-]){re.escape(finder.domain)}(?![\w.-])")
+    for service in application.services.values():
         for is_argument, values in ((False, service.environment), (True, service.arguments)):
             for name, text in values.items():
-                if text in own and not (_INNER.search(name.upper()) or is_database(service)):
-                    key = (service.name, name, is_argument)
-                    repeat = replace(own[text], service=service, name=name, is_argument=is_argument)
-                    # Without a port, localhost may be any program in the container.
-                    if re.search(r":\d", text) and not (key in result and result[key].is_certain):
-                        result[key] = repeat
-    return list(result.values())
-
-
-def addresses_of(
-    application: Application, service: Service, front: Collection[str], domain: str
-) -> Iterator[Address]:
-    """Yield a service's wrong addresses. `front` are the services that serve the site."""
-    if is_console(service) or is_database(service):
-        return
-    environment = service.environment
-    if PROXIES.fullmatch(service.program):  # its env_file is usually that of the application
-        written = pairs(service.body.get("environment"))
-        environment = {name: text for name, text in environment.items() if name in written}
-    finder = _Finder(application, service, front)
-    has_domain = re.compile(rf"(?<![\w.-]){re.escape(domain)}(?![\w.-])")
-    for is_argument, values in ((False, environment), (True, service.arguments)):
-        for name, text in values.items():
-            key = re.sub(r"[_.]+", "_", name.upper())
-            if not (is_for_others(name) or has_domain.search(text)):
-                value, is_certain, other = finder.right_value(key, text, is_argument)
-                if value:
-                    was = "localhost" if re.search(_LOCAL, text) else "a placeholder"
-                    yield Address(service, name, is_argument, value, is_certain, other, was)
+                if not (is_database(service) or has_domain.search(text)):
+                    value, is_certain, other = finder.right_value(service, name.upper(), text)
+                    if value:
+                        yield Address(service, name, is_argument, value, is_certain, other)
 
 
 class _Finder:
-    def __init__(self, application: Application, service: Service, front: Collection[str]) -> None:
-        self.service, self.is_front = service, service.name in front
-        self.owners = {
-            port.published: "" if name in front else name
-            for name, one in application.services.items()
-            for port in one.ports
-            if port.published
+    def __init__(
+        self, application: Application, definition: Definition, replaced: Collection[str]
+    ) -> None:
+        self.domain = site_variables(definition).get(DOMAIN, "")
+        self.services, self.public = application.services, definition.public_ports
+        self.routes = {
+            Target(str(route["service"]), int(route["port"])): route
+            for route in reversed(definition.routes)
+            if not (route.get("redirect") or str(route["host"]).startswith("*"))
         }
-        self.usual = {0, 80, 443}
-        for one in (application.services[name] for name in front):
-            self.usual |= {*(port.target for port in one.ports), *one.built.exposed}
-            self.usual |= {int(n) for n in re.findall(r"\d+", str(one.body.get("expose")))}
+        self.owners = {
+            port.published: Target(name, port.target)
+            for name, service in application.services.items()
+            for port in service.ports
+        }
+        self.routes |= {owner: {} for owner in self.owners.values() if owner.service in replaced}
 
-    def right_value(self, key: str, text: str, is_argument: bool) -> tuple[str, bool, str]:
+    def right_value(self, service: Service, key: str, text: str) -> tuple[str, bool, str]:
         """Return the fields `value`, `is_certain` and `other` of an Address."""
-        if _ALLOWED.search(key) and _ENTRY.search(text):
+        own = self._host(next((to for to in self.routes if to.service == service.name), None))
+        if not (entry := LOCAL.search(text)):
+            is_blank = bool(_BLANK.search(text))
+            is_wrong = is_blank or "example." in text
+            return own_value(key).replace(SITE, own) if is_wrong else "", is_blank, ""
+        if _ALLOWED.search(key):
             allows_all = "*" in re.split(r"[\s,\"'\[\]]+", text)
-            return "" if allows_all else _allowed(self.service, text), True, ""
-        if url := _URL.fullmatch(text):
-            products = (self.service.name, self.service.program)
-            is_own = _OWN_URL.search(key) or key in [f"{one.upper()}_URL" for one in products]
-            port = int(url[2] or 0)
-            # A container may call itself by the port on which it listens.
-            is_self = not is_argument and port in [one.target for one in self.service.ports]
-            is_public = not is_self or _FOR_CLIENTS.search(key)
-            is_certain = self._is_site(key, port, bool(is_own), bool(is_public))
-            value = f"{url[1]}s://{SITE}{url[3] or ''}"
-            return value, is_certain and "?" not in text, self.owners.get(port, "")
-        if host := _HOST.fullmatch(text):
-            port, is_host = int(host[1] or 0), bool(_OWN_HOST.search(key))
-            # Another name may be that of the address on which the server listens.
-            if is_host or (self.is_front and _ANY_HOST.search(key)):
-                return SITE, self._is_site(key, port, is_host, is_host), self.owners.get(port, "")
-        placeholder = _PLACEHOLDER.fullmatch(text)
-        is_named = placeholder and self.is_front and _ANY_HOST.search(key)
-        if placeholder and (value := _by_name(key) or (SITE if is_named else "")):
-            value = f"https://{SITE}" if placeholder[1] else value
-            # Unlike example.com or mysite.org, these words are nobody's host.
-            is_blank = re.search(r"(?i)(?:replace|change)[-_]?me|your[-_.]?domain", text)
-            return value + (placeholder[2] or ""), bool(is_blank and _PLAIN.fullmatch(key)), ""
-        return "", False, ""
+            return "" if allows_all else self._allowed(service, entry, own), True, ""
+        owner = self._owner(entry)
+        # Only a whole value is copied, because a longer one may hold a secret.
+        is_whole = entry[0] == text and "?" not in text
+        shape = "{}" if entry[0] == text else "…{}…"
+        if _INNER.search(key) or (owner and is_database(self.services[owner.service])):
+            return "", False, ""
+        if owner and (url := self._url(owner, entry)):
+            return shape.format(url), is_whole, ""
+        other = owner.service if owner and owner.service != service.name else ""
+        guess = shape.format(f"{_scheme(entry)}{own}{entry['path'] or ''}")
+        is_address = entry["scheme"] or "DOMAIN" in key or "URL" in key or own_value(key)
+        is_own = bool(own_value(key)) and is_whole and not other
+        return guess if is_address else "", is_own, other
 
-    def _is_site(self, key: str, port: int, is_named: bool, is_public: bool) -> bool:
-        if port in self.owners:
-            return not self.owners[port] and (is_named or is_public)
-        return is_named and (port in self.usual or bool(_PLAIN.fullmatch(key)))
+    def _owner(self, entry: re.Match[str]) -> Target | None:
+        """Return the container's port that an address reaches on a laptop."""
+        return self.owners.get(int(entry["port"] or (80 if entry["scheme"] else -1)))
+
+    def _host(self, target: Target | None) -> str:
+        route = self.routes.get(target, {}) if target else {}
+        host = str(route.get("host") or SITE)
+        return SITE if ":" in host else re.sub(rf"(?<![^.]){re.escape(self.domain)}$", SITE, host)
+
+    def _url(self, target: Target, entry: re.Match[str]) -> str:
+        """Return what an address is on a server, or "" if no client can reach it."""
+        path = entry["path"] or ""
+        if (route := self.routes.get(target)) is not None:
+            prefix = str(route.get("path") or "").rstrip("/")
+            path = prefix + path if is_true(str(route.get("strip_path"))) else path
+            return f"{_scheme(entry)}{self._host(target)}{path}" if is_within(path, prefix) else ""
+        if target.port in (declared_ports(self.public, target.service) or ()):
+            return re.sub(r"localhost|127\.0\.0\.1|\[::1\]", SITE, entry[0], count=1)
+        return ""
+
+    def _allowed(self, service: Service, first: re.Match[str], own: str) -> str:
+        """Put the site first in a list of hosts or origins. A health check may need the others."""
+        text = first.string
+        hosts = dict.fromkeys(
+            _scheme(entry) + (self._host(self._owner(entry)) if entry["scheme"] else own)
+            for entry in LOCAL.finditer(text)
+        )
+        before, after = text[: first.start()], text[first.end() :]
+        quote = before[-1] if before[-1:] in ("'", '"') else ""
+        separator = re.search(r"[,;|] ?| ", text.strip())
+        check = f"{service.body.get('healthcheck')} {service.built.check}"
+        is_checked = re.search(r"localhost|127\.0\.0\.1", check) and not first["scheme"]
+        kept = [first[0]] if separator or quote or is_checked else []
+        joint = f"{quote}{separator[0] if separator else ','}{quote}"
+        return f"{before}{joint.join([*hosts, *kept])}{after}"
 
 
-def _allowed(service: Service, text: str) -> str:
-    """Put the site first in a list of hosts or origins. A health check may need the others."""
-    first = next(_ENTRY.finditer(text))
-    site = f"{first[1]}s://{SITE}" if first[1] else SITE
-    before, after = text[: first.start()], text[first.end() :]
-    quote = before[-1] if before[-1:] in ("'", '"') else ""
-    separator = re.search(r"[,;|] ?| ", text.strip())
-    check = f"{service.body.get('healthcheck')} {service.built.check}"
-    if not (separator or quote or (re.search(_LOCAL, check) and not first[1])):
-        return f"{before}{site}{after.removeprefix('/')}"
-    return f"{before}{site}{quote}{separator[0] if separator else ','}{quote}{first[0]}{after}"
+def _scheme(entry: re.Match[str]) -> str:
+    return f"{entry['scheme']}s://" if entry["scheme"] else ""

@@ -4,18 +4,9 @@
 
 from __future__ import annotations
 
-import re
-
 from ...module_utils.stackfile import exposure
 from ...module_utils.stackfile.compose import Port
 from .model import Service
-
-_NO_LOGIN = re.compile(
-    r"(?i).*(?:ANONYMOUS|(?:DISABLE|SKIP|NO)_?(?:AUTH|LOGIN|SECURITY)|(?:AUTH|SECURITY)_DISABLE)"
-    r"[\w.]*=(?:true|yes|on|1)"
-    r"|(?!.*(?:SMTP|MAIL|LDAP|DB_))(?:.*[._])?(?:AUTH(?:ENTICATION)?|SECURITY)"
-    r"(?:[._](?:ENABLED?|TYPE|MODE|METHOD))?=(?:false|no|off|0|none|disabled)"
-)
 
 
 def _image(service: Service) -> str:
@@ -36,10 +27,3 @@ def is_private(service: Service, port: Port) -> bool:
 
 def is_tool(service: Service) -> bool:
     return bool(exposure.TOOLS.fullmatch(service.program))
-
-
-def lacks_login(service: Service, port: Port) -> bool:
-    """Return whether a port of a service beside the site may be open without a proper login."""
-    settings = (f"{name}={value}" for name, value in service.environment.items())
-    is_open = not service.context and any(map(_NO_LOGIN.fullmatch, settings))
-    return (is_tool(service) or is_open) and port.target not in exposure.MQTT

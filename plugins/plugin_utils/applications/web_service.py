@@ -57,12 +57,9 @@ def _own_site(application: Application, targets: set[Target]) -> set[Target]:
 
 
 def web_target(
-    application: Application, proxies: Mapping[str, Proxy], service: str, port: int, ask: Ask
+    application: Application, proxies: Mapping[str, Proxy], service: str = "", port: int = 0
 ) -> Target:
-    """Return the route's target. Raises ValueError if it stays ambiguous.
-
-    `service` and `port` are the user's choice, or empty. `ask` returns "" without a terminal.
-    """
+    """Return the site. `service` and `port` are the user's choice. Raises ValueError."""
     services = application.services
     if not services:
         raise ValueError(
@@ -136,10 +133,6 @@ def web_target(
         found = best.pop()
         return (not service and proxies.get(found.service, Proxy()).only_target) or found
     choices = ", ".join(map(str, possible)) or f"{', '.join(names)}, without a known HTTP port"
-    answer = ask(f"The Compose file has {choices}.\nWhich SERVICE:PORT gets the HTTPS requests?")
-    name, _colon, number = answer.strip().partition(":")
-    if name and (not number or (number.isdecimal() and 0 < int(number) < 2**16)):
-        return web_target(application, proxies, name, int(number or port), ask)
     unset = ", ".join(sorted(application.interpolation.unset))
     raise ValueError(
         f"The web service is ambiguous: the Compose file has {choices}. Name it and the port in "

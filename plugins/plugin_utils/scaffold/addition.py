@@ -85,7 +85,8 @@ def in_project(
     folder = home.root / "stacks" / stack
     paths = _compose_files(source, options)
     if compose_project.listed_files(folder / FILE)[: len(paths)] == paths:
-        if domain not in home.stacks.get(stack, [domain]):
+        has_choices = compose_project.has_choices(folder / FILE, options, domain)
+        if domain not in home.stacks.get(stack, [domain]) or not has_choices:
             raise ValueError(compose_project.OTHER_SETTINGS.format(home.root, folder / FILE))
         plan = Plan({}, lines=[f"The stack {stack} has its files already."], linted=stack)
     elif stack in home.stacks or (folder / FILE).exists():

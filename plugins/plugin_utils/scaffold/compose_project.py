@@ -36,7 +36,7 @@ from ..applications.proxies import proxies_of
 from ..output.subcommands import PROGRAM, Invocation, option_name
 from ..runtime import ignored_folders
 from ..stackfile import env_files, plain_stacks
-from . import project, server_override
+from . import port_choices, project, server_override
 from .application_report import public_ports
 from .application_servers import Server, hosts_text, is_address
 from .project import File, text_or_empty
@@ -64,10 +64,6 @@ DEFINITION = """\
 stack_definition:
   dialect: compose
   files: {files}  # an override file is read only if it is listed
-  routes:
-    - host: "{{{{ {site} if stack == '{stack}' else stack ~ '.preview.' ~ {site} }}}}"
-      service: {service}
-      port: {port}
 """
 
 
@@ -81,6 +77,7 @@ class Options:
     service: str = ""
     port: int = 0
     compose_file: Sequence[str] = ()
+    expose: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -176,20 +173,14 @@ def _around(
     own = {name: value for name in unset if (value := own_value(name))}
     given = {name: value.replace(SITE, domain) for name, value in own.items()}
     app = Application(paths, given, planned)
-    proxies = proxies_of(app)
-    target = web_service.web_target(app, proxies, options.service, options.port, ask)
-    override = server_override.plan(app, proxies, target, domain, folder)
+    choices = _port_choices(app, options, domain, ask)
     listed = [os.path.relpath(path, home) for path in (*paths, home / OVERRIDE)]
-    texts = {
-        **layout.texts(own),
-        f"stacks/{stack}/{FILE}": DEFINITION.format(
-            files=json.dumps(listed, ensure_ascii=False),
-            stack=stack,
-            site=layout.site,
-            service=json.dumps(target.service),
-            port=target.port,
-        ),
-    }
+    host = f"{{{{ {layout.site} if stack == '{stack}' else stack ~ '.preview.' ~ {layout.site} }}}}"
+    written = DEFINITION.format(files=json.dumps(listed, ensure_ascii=False))
+    written += "\n".join([*port_choices.definition_lines(app, choices, host), ""])
+    definition = routes_of(home / FILE, domain, written)
+    override = server_override.plan(app, definition, folder)
+    texts = {**layout.texts(own), f"stacks/{stack}/{FILE}": written}
     _reject_collisions(folder, texts)
     texts[f"stacks/{stack}/{OVERRIDE}"] = override.text()
     if not (planned or any(found.level == Level.ERROR for found in override.findings)):
@@ -210,7 +201,11 @@ def _around(
         ),
         *_changes(stack, override),
         *open_values.lines(app),
-        f"HTTPS for {domain} goes to {target}, with a certificate from {signer}.",
+        *(
+            f"HTTPS for {route['host']}{route.get('path', '')} goes to "
+            f"{route['service']}:{route['port']}, with a certificate from {signer}."
+            for route in definition.routes
+        ),
         FORWARDED,
     ]
     files = project.password(folder) | {name: File(text.encode) for name, text in texts.items()}
@@ -226,13 +221,38 @@ def _around(
     if foreign := _foreign_env_files(folder, source, app):
         docker_ignored.setdefault(folder / ".dockerignore", []).extend(foreign)
     plan = Plan(files, ignored, lines, override.findings, docker_ignored, stack)
-    route = {"host": domain, "service": target.service, "port": target.port}
-    definition, planned[home / OVERRIDE] = (
-        Definition(dialect="compose", routes=[route]),
-        override.text(),
-    )
+    planned[home / OVERRIDE] = override.text()
     found = application_lint.check([*paths, home / OVERRIDE], definition, given, planned)
     return replace(plan, predicted=found)
+
+
+def _port_choices(
+    app: Application, options: Options, domain: str, ask: web_service.Ask
+) -> port_choices.Choices:
+    proxies, expose = proxies_of(app), list(options.expose)
+    if options.service or options.port:
+        site = web_service.web_target(app, proxies, options.service, options.port)
+        expose.append(f"{site}={port_choices.SITE}")
+    known = port_choices.given(expose, domain)
+    return port_choices.completed(app, proxies, known, domain, ask)
+
+
+def routes_of(file: Path, domain: str, text: str = "") -> Definition:
+    """Return a definition's routes and public ports, with `domain` for the hosts' templates."""
+    keys = _definition(file, text)
+    routes = [
+        {**route, "host": re.sub(r"\{\{.*\}\}", domain, str(route.get("host")))}
+        for route in map(as_mapping, as_list(keys.get("routes")))
+        if route.get("service") and str(route.get("port")).isdecimal() and "redirect" not in route
+    ]
+    public = dict(as_mapping(keys.get("public_ports")))
+    return Definition(dialect="compose", routes=routes, public_ports=public)
+
+
+def has_choices(file: Path, options: Options, domain: str) -> bool:
+    """Return whether an existing definition has the answers of `expose`. Raises ValueError."""
+    choices = port_choices.given(options.expose, domain)
+    return port_choices.are_written(choices, routes_of(file, domain))
 
 
 def existing(folder: Path, stack: str) -> Plan:
@@ -242,13 +262,9 @@ def existing(folder: Path, stack: str) -> Plan:
     lines = [f"The project {folder} has the stack {stack}. Its files are kept."]
     domain = re.search(DOMAIN_LINE, text_or_empty(folder / SETTINGS))
     users = paths[: paths.index(home / OVERRIDE)] if home / OVERRIDE in paths else []
-    if users and domain and not os.path.lexists(home / OVERRIDE):
-        app = Application(users)
-        route = as_mapping(next(iter(as_list(_definition(home / FILE).get("routes"))), None))
-        proxies, port = proxies_of(app), str(route.get("port"))
-        service, number = str(route.get("service") or ""), int(port) if port.isdecimal() else 0
-        target = web_service.web_target(app, proxies, service, number, lambda _question: "")
-        override = server_override.plan(app, proxies, target, domain[1], folder)
+    definition = routes_of(home / FILE, domain[1]) if domain else Definition()
+    if users and definition.routes and not os.path.lexists(home / OVERRIDE):
+        override = server_override.plan(Application(users), definition, folder)
         files[f"stacks/{stack}/{OVERRIDE}"] = File(override.text().encode)
         lines, findings = _changes(stack, override), override.findings
     ignored = [*IGNORED, *_untracked_dotenv(folder, paths[0].with_name(".env"))]
@@ -296,6 +312,7 @@ def _chosen(folder: Path, stack: str, options: Options, ask: web_service.Ask) ->
         "stack": "" if stack == project.stack_name(folder, None) else stack,
         "host": ",".join(options.host),
         **{name: getattr(options, name) for name in ("domain", "email", "service")},
+        "expose": ",".join(options.expose),
         "http_port": str(options.port or ""),
     }
     commands = [_command(folder, values | {"compose_file": ",".join(one)}) for one in names]
@@ -373,6 +390,8 @@ def _reject_other_options(
         (choice,) = application_files.choices(folder, options.compose_file)
         listed = [path for path in listed_files(folder / name) if path.name != OVERRIDE]
         other += [name] if listed[: len(choice.paths)] != choice.paths else []
+    if not has_choices(folder / name, options, _validated_domain(options, servers)):
+        other.append(name)
     if other:
         raise ValueError(OTHER_SETTINGS.format(folder, ", ".join(dict.fromkeys(other))))
 

@@ -6,26 +6,26 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.dialect.site_variable import DOMAIN
+from ...module_utils.dialect.site_variable import DOMAIN, site_variables
 from ...module_utils.model.findings import Finding
-from ...module_utils.stackfile.compose import Port
+from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.route_labels import rules_of
 from ...module_utils.stackfile.routes import full_name
 from ...module_utils.stackfile.schema import as_list, networks_of, pairs
 from ..applications import debuggers
 from ..applications import development as application_development
 from ..applications import mounts as application_mounts
-from ..applications.addresses import SITE, addresses_in, url_parts
-from ..applications.kinds import is_database, is_private, lacks_login
+from ..applications.addresses import SITE, addresses_in
+from ..applications.kinds import is_database
 from ..applications.lint import behind
-from ..applications.model import Application, Service, Target, ports_of
+from ..applications.model import Application, Service, Target
 from ..applications.override_lists import OTHERS_STAY
-from ..applications.proxies import COMPANIONS, Proxy, labelled_port
+from ..applications.proxies import COMPANIONS, labelled_port, proxies_of
 from .server_mounts import MountPlan, Mounts, owner_job, user_of
 
 HEADING = f"""\
@@ -74,11 +74,9 @@ def yaml_key(name: str) -> str:
     return name if is_plain else json.dumps(name)
 
 
-def plan(
-    application: Application, proxies: Mapping[str, Proxy], target: Target, domain: str, root: Path
-) -> Override:
-    """Return the changes for a route to `target`. `root` is the project's folder."""
-    planner = _Planner(application, proxies, target, f"[{domain}]" if ":" in domain else domain)
+def plan(application: Application, definition: Definition, root: Path) -> Override:
+    """Return the changes for a definition's routes. `root` is the project's folder."""
+    planner = _Planner(application, definition)
     mounts = MountPlan(application, root)
     planner.result.changes += [
         Change(("volumes", name), {}, f"It replaces {source}.")
@@ -91,9 +89,8 @@ def plan(
         planner.set_mounts(service, mounts.services[service.name], root)
         planner.set_dependencies(service)
         planner.run_for_production(service)
-        is_open = planner.close_ports(service)
         planner.set_addresses(service)
-        if not is_open:
+        if not definition.public_ports.get(service.name):
             planner.trust_edge(service)
             planner.trust_edge_in_traefik(service)
     planner.own_networks()
@@ -103,19 +100,21 @@ def plan(
 
 
 class _Planner:
-    def __init__(
-        self, application: Application, proxies: Mapping[str, Proxy], target: Target, domain: str
-    ) -> None:
-        self.application, self.proxies, self.target = application, proxies, target
-        self.domain, self.result = domain, Override()
+    def __init__(self, application: Application, definition: Definition) -> None:
+        proxies = proxies_of(application)
+        self.application, self.proxies = application, proxies
+        self.targets = [Target(route["service"], int(route["port"])) for route in definition.routes]
+        self.target = self.targets[0]
+        self.domain, self.result = site_variables(definition)[DOMAIN], Override()
         self.jobs: dict[str, str] = {}  # the job that each service waits for
-        self.front = behind(application, proxies, [target.service])
+        self.front = behind(application, proxies, [target.service for target in self.targets])
         self.replaced = [
             name
             for name, proxy in proxies.items()
             if name not in self.front and (only := proxy.only_target) and only.service in self.front
+            if name not in definition.public_ports
         ]
-        self.addresses = addresses_in(application, [*self.front, *self.replaced], domain)
+        self.addresses = list(addresses_in(application, definition, self.replaced))
         self.left_out = self.replaced and self.replaced + [
             name for name, one in application.services.items() if COMPANIONS.fullmatch(one.program)
         ]
@@ -189,41 +188,8 @@ class _Planner:
     def _site_ports(self, service: Service) -> set[int]:
         """Return the ports of a service that the edge or the site's proxies reach."""
         proxies = (self.proxies[name] for name in self.front & self.proxies.keys())
-        targets = (self.target, *(target for proxy in proxies for target in proxy.upstreams))
+        targets = (*self.targets, *(target for proxy in proxies for target in proxy.upstreams))
         return {target.port for target in targets if target.service == service.name}
-
-    def _is_closed(self, service: Service, port: Port) -> bool:
-        is_beside = service.name not in self.front
-        return is_private(service, port) or (is_beside and lacks_login(service, port))
-
-    def close_ports(self, service: Service) -> bool:
-        """Close what must not be public. Return whether another port stays open."""
-        kept, private, taken, is_open = [], [], [], False
-        is_routed = service.name == self.target.service
-        # The site's proxy reaches these ports, so a client would only bypass HTTPS with them.
-        inner = self._site_ports(service) - ({self.target.port} if is_routed else set())
-        for entry in as_list(service.body.get("ports")):
-            ports = [port for port in ports_of(entry) if not port.is_loopback]
-            others = [port for port in ports if Target(service.name, port.target) != self.target]
-            if others and all(
-                self._is_closed(service, one) or one.target in inner for one in ports
-            ):
-                private += [str(port.published or port.target) for port in ports]
-            elif others and is_routed and all(443 in (one.published, one.target) for one in ports):
-                taken += [str(port.published or port.target) for port in ports]
-            else:
-                kept.append(self.application.as_written(service, entry))
-                is_open |= bool(others)
-        reasons = []
-        if private:
-            reasons.append(
-                f"No longer public: port {', '.join(private)}. Use 'monsterstack forward'."
-            )
-        if taken:
-            reasons.append(f"Port {taken[0]} is closed, because the edge serves HTTPS.")
-        if reasons:
-            self._change(service, ["ports"], kept, " ".join(reasons))
-        return is_open
 
     def set_addresses(self, service: Service) -> None:
         proxy = self.proxies.get(service.name) if service.name in self.front else None
@@ -231,16 +197,11 @@ class _Planner:
         if proxy and proxy.tls and variable:
             reason = f"{variable} makes Caddy serve plain HTTP, because the edge ends TLS."
             self._change(service, ["environment", variable], ":80", reason)
-        prefixes = []
-        for address in (one for one in self.addresses if one.service.name == service.name):
-            if address.is_certain and address.name != variable:
+        for address in self.addresses:
+            if address.service is service and address.is_certain and address.name != variable:
                 keys = ["build", "args"] if address.is_argument else ["environment"]
-                shown = address.shown(self.domain)
-                reason = f"{address.name} named {address.was}, and is now {shown}"
+                reason = f"{address.name} is now {address.shown(self.domain)}"
                 self._change(service, [*keys, address.name], self._with_site(address.value), reason)
-                prefixes += [address.name.rpartition("_")[0]] if address.value == SITE else []
-        if prefixes:
-            self._set_scheme(service, prefixes)
         for router, rule in rules_of(pairs(service.body.get("labels"))).items():
             label = next(one for one in service.labels if one.lower().endswith(f".{router}.rule"))
             if "`localhost`" in str(rule) and service.name in self.front - {self.target.service}:
@@ -249,13 +210,6 @@ class _Planner:
 
     def _with_site(self, value: str) -> str:
         return value.replace("$", "$$").replace(SITE, f"${{{DOMAIN}:-{self.domain}}}")
-
-    def _set_scheme(self, service: Service, prefixes: Sequence[str]) -> None:
-        """Correct the variables that complete a host to a URL."""
-        for name, right, is_certain in url_parts(service):
-            if is_certain and name.startswith(tuple(prefixes)):
-                reason = f"{name} is now {right}, because the address is https://{self.domain}"
-                self._change(service, ["environment", name], right, reason)
 
     def trust_edge(self, service: Service) -> None:
         """Let Python's servers believe X-Forwarded-Proto; by default only 127.0.0.1 may send it."""

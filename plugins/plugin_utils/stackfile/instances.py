@@ -21,7 +21,7 @@ RULE = "staging-shared"
 
 
 def with_domain(definition: Definition, domain: str) -> Definition:
-    """Put an entry's `domain` in place of the first route's host.
+    """Put an entry's `domain` in place of the first route's host, also in its subdomains.
 
     Redirects from other hosts are left out, because they belong to the original stack.
     """
@@ -30,11 +30,15 @@ def with_domain(definition: Definition, domain: str) -> Definition:
     if not (domain and (first := next((h for h in hosts if not h.startswith(ANY)), ""))):
         return definition
     own = [
-        {**route, "host": domain} if route.get("host") == first else route
+        {**route, "host": _moved(str(route["host"]), first, domain)} if "host" in route else route
         for route in routes
         if route.get("host") == first or not route.get("redirect")
     ]
     return Definition.of({**definition.written, "routes": own})
+
+
+def _moved(host: str, first: str, domain: str) -> str:
+    return host.removesuffix(first) + domain if f".{host}".endswith(f".{first}") else host
 
 
 def check(

@@ -3,15 +3,13 @@
 import json
 import re
 import shutil
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import build_contexts
-from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
-    Definition,
-)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
     files as application_files,
 )
@@ -51,12 +49,14 @@ class Site:
         for name, file in self.plan.files.items():
             project.create(folder / name, file)
         written = yaml.safe_load((self.home / "definition.yml").read_text())["stack_definition"]
-        self.files, (self.route,) = written["files"], written["routes"]
+        self.files, self.route = written["files"], written["routes"][0]
         self.target = "{service}:{port}".format(**self.route)
 
     def definition(self, **route):
-        routes = [{**self.route, "host": "blog.test", **route}]
-        return Definition(dialect="compose", files=self.files, routes=routes)
+        own = compose_project.routes_of(
+            self.home / "definition.yml", route.get("host", "blog.test")
+        )
+        return replace(own, files=self.files, routes=[own.routes[0] | route, *own.routes[1:]])
 
     def stack(self, **route):
         stack = on_server.read(self.home, self.definition(**route), {}).read

@@ -36,7 +36,12 @@ def plan(folder, files=None, answer="", **options):
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
     options = compose_project.Options(**{"host": ["root@192.0.2.11"], **options})
-    return compose_project.new(folder, "blog", options, lambda _question: answer)
+
+    def ask(question):
+        """Enter accepts the default of each port."""
+        return "" if question.startswith("Port ") else answer
+
+    return compose_project.new(folder, "blog", options, answer if callable(answer) else ask)
 
 
 def loaded(planned, name):
@@ -181,7 +186,7 @@ def test_a_rehearsal_advises_the_hosts_file_instead_of_a_dns_record():
     assert ("hosts file" in advice, "192.0.2.1" in advice) == (True, True)
 
 
-def in_terminal(folder, words, answer):
+def in_terminal(folder, words, answers):
     """Run the command in a terminal, and return its exit code and output."""
     ours, theirs = pty.openpty()
     streams = dict.fromkeys(("stdin", "stdout", "stderr"), theirs)
@@ -192,8 +197,9 @@ def in_terminal(folder, words, answer):
                 output += os.read(ours, 4096)
             elif process.poll() is not None:
                 break
-            elif b"SERVICE:PORT" in output:  # repeated, because the prompt discards early input
-                os.write(ours, answer)
+            elif output.rstrip().endswith(b"]"):
+                # The answer is repeated, because the prompt discards early input.
+                os.write(ours, answers.get(output.rpartition(b"Port ")[2].split()[0], b""))
         process.kill()
     os.close(ours)
     os.close(theirs)
@@ -202,7 +208,7 @@ def in_terminal(folder, words, answer):
 
 @pytest.mark.waits
 @pytest.mark.extended
-def test_init_asks_for_the_service_and_its_project_passes_the_lint(tmp_path):
+def test_init_asks_for_each_port_and_its_project_passes_the_lint(tmp_path):
     files = {
         "compose.yml": WEB,
         "compose.override.yml": "services: {api: {image: 'api:${TAG}', ports: ['81:81']}}",
@@ -211,7 +217,8 @@ def test_init_asks_for_the_service_and_its_project_passes_the_lint(tmp_path):
     for name, text in (files | {".gitignore": "mine"}).items():
         (tmp_path / name).write_text(text)
     words = ["init", ".", "--stack=blog", "--host=root@192.0.2.11", "--domain=blog.test"]
-    code, output = in_terminal(tmp_path, [*words, "--email=ops@blog.test"], b"web\r")
+    answers = {b"web:80:": b"site\r", b"api:81:": b"/api\r"}
+    code, output = in_terminal(tmp_path, [*words, "--email=ops@blog.test"], answers)
     assert code == 0, output
     assert {name: (tmp_path / name).read_text() for name in files} == files
     assert {"mine", "/credentials/"} < set((tmp_path / ".gitignore").read_text().splitlines())
@@ -226,7 +233,8 @@ def test_init_asks_for_the_service_and_its_project_passes_the_lint(tmp_path):
     assert "ok=" not in output
     services = yaml.safe_load((tmp_path / "out.yml").read_text())["services"]
     assert (services["api"]["image"], services["web"].get("ports", [])) == ("api:7", [])
-    assert "Host(`other.test`)" in str(services)
+    assert "Host(`other.test`)" in str(services["web"])
+    assert "Host(`other.test`) && (PathPrefix(`/api/`)" in str(services["api"])
 
 
 @pytest.mark.extended

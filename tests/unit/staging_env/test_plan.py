@@ -88,6 +88,12 @@ def test_a_domain_replaces_the_first_host_and_drops_other_redirects():
     assert found == [{"host": "b"}, {"host": "b", "path": "/api"}]
 
 
+def test_a_domain_takes_the_subdomains_of_the_first_host_with_it():
+    routes = [{"host": "a.test"}, {"host": "api.a.test"}, {"host": "beta.test"}]
+    found = instances.with_domain(Definition.of({"routes": routes}), "b").routes
+    assert [route["host"] for route in found] == ["b", "api.b", "beta.test"]
+
+
 OWN, ERROR = {".env": "A=2"}, ["staging-shared"]
 SHARING = {
     "a preview's volume": ({"volumes": ["fixed:/a"]}, OWN, "", ERROR),
