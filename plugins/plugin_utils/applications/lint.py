@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -39,8 +39,8 @@ def behind(
     return {name for name in found if name in routed or not is_database(application.services[name])}
 
 
-def _addresses(application: Application, front: Collection[str], domain: str) -> Iterator[Finding]:
-    for address in addresses_in(application, front, domain):
+def _addresses(application: Application, definition: Definition, domain: str) -> Iterator[Finding]:
+    for address in addresses_in(application, definition):
         service = address.service
         place = application.place_of_variable(service, address.name, address.is_argument)
         shown = address.shown(domain)
@@ -72,6 +72,10 @@ def check(
     except ValueError:
         return []  # only Docker's client can read the files
     found = list(wipes.check(application))
+    # One line of `public_ports` opens such a database.
+    has_database_port = any(is_database(one) and one.ports for one in application.services.values())
+    if has_database_port and not definition.is_compose:
+        found += secrets.check_known(application)
     if not (routes or definition.is_compose):
         return found
     proxies, domain = proxies_of(application), values.get(DOMAIN, "")
@@ -85,7 +89,7 @@ def check(
     built = {name: Sources(top) for name in front if (top := application.services[name].context)}
     found += secrets.check_known(application)
     if domain:
-        found += _addresses(application, front, domain)
+        found += _addresses(application, definition, domain)
     if (before := application.before) and application.lists:
         count = len(before.paths)
         found += application.lists.findings(application)

@@ -86,7 +86,6 @@ class MountPlan:
                 added.written.append(f"{volume}:{target}")
                 added.entries.append(f"{volume}:{target}")
                 added.reasons.append(f"The volume {volume} keeps the files in {target}.")
-                added.reasons += _import(volume, folder, self._relative(folder))
         for used in mounted.used:
             is_free = not any(map(used.path.is_relative_to, self._folders))
             if used.use == Use.READ and used.is_certain and is_free and _is_small(used.path):
@@ -131,7 +130,7 @@ class MountPlan:
             return "", []
         volume = self._volume(source)
         reason = f"No server has {source}, so {mount.target} is a volume."
-        return f"{volume}:{place}", [reason, *_import(volume, path, source)]
+        return f"{volume}:{place}", [reason]
 
     def _is_home_data(self, source: str, path: Path) -> bool:
         """Return whether a service writes to a folder in the home directory."""
@@ -146,17 +145,6 @@ class MountPlan:
         )
         # An empty volume would silently take the place of the user's keys.
         return bool(mounts) and not (is_file or re.search(r"/\.(?:ssh|aws|kube|gnupg)", source))
-
-
-def _import(volume: str, folder: Path, source: str) -> list[str]:
-    """Return the advice for a folder that has files."""
-    try:
-        has_files = any(not one.name.startswith(".") for one in folder.iterdir())
-    except OSError:
-        return []
-    path = source if re.fullmatch(r"[\w~./-]+", source) else shlex.quote(str(folder))
-    command = f"monsterstack volume import {volume} --from-path {path}"
-    return [f"To copy your local files, run '{command}'."] if has_files else []
 
 
 def _is_small(path: Path) -> bool:

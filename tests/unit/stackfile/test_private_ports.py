@@ -23,6 +23,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.defin
     Definition,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.routes import labels_of
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
+    lint as application_lint,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
 from tests.unit.playing import PROJECT
 
@@ -110,6 +113,12 @@ def released_case(folder, **keys):
 
 def test_a_plain_stack_file_publishes_no_database():
     assert published(released_case("compose_cases/database-ports")) == []
+
+
+def test_the_password_of_a_database_with_a_port_is_reported():
+    file = Path(__file__).parents[1] / "compose_cases/database-ports/docker-stack.yml"
+    (finding,) = application_lint.check([file], Definition(), {})
+    assert (finding.rule, "POSTGRES_PASSWORD" in finding.problem) == ("secret-known", True)
 
 
 def test_a_later_stack_file_closes_a_port_with_reset():
