@@ -13,9 +13,9 @@ breaking_changes:
   - "``route-access`` is an error in every project, so a login in labels without effect no longer leaves a site open. Give the route
     ``users`` or ``allow``."
   - "Every release withholds the ports of databases and consoles, ports bound to one address and ports that bypass a route's login, so
-    none is public by accident. A Compose application with a route publishes only SSH, mail, DNS, MQTT, TLS and UDP. If a running
+    none is public by accident. With ``dialect: compose``, every port is withheld unless definition.yml opens it. If a running
     service publishes such a port, its next release is rejected: add the line ``public_ports: {SERVICE: [PORT]}`` that it prints."
-  - "A release that would open a closed port, as after a route is deleted, is rejected, so no site appears in plain HTTP. To open the
+  - "A release that would open a closed port, as after a route's login is deleted, is rejected, so no site appears in plain HTTP. To open the
     port, add the line with ``public_ports`` that it prints."
   - "The rules ``port-address``, ``port-loopback``, ``port-database``, ``port-console`` and ``route-open`` are replaced by
     ``port-withheld`` and ``port-undeclared``. Delete them from ``lint.ignore``."

@@ -20,7 +20,6 @@ from .kinds import is_database
 from .model import Application
 from .on_server import ServerApplication
 from .proxies import Proxy, proxies_of
-from .sources import Sources
 
 OVERRIDE = data.OVERRIDE
 
@@ -84,9 +83,6 @@ def check(
         found += debuggers.check(application, application.services[name])
     if not definition.is_compose:
         return list(dict.fromkeys(found))
-    routed = [str(one["service"]) for one in routes]
-    front = sorted(behind(application, proxies, routed))
-    built = {name: Sources(top) for name in front if (top := application.services[name].context)}
     found += secrets.check_known(application)
     if domain:
         found += _addresses(application, definition, domain)

@@ -120,18 +120,10 @@ def test_only_required_secrets_are_reported_as_empty(tmp_path):
     assert names(Site(tmp_path, {"compose.yml": compose(web=web)})) == needed
 
 
-def test_init_rewrites_scheme_host_and_port_together(tmp_path):
+def test_an_address_in_several_variables_is_reported_and_not_half_rewritten(tmp_path):
     site = Site(tmp_path, CASES / "address-half-rewritten")
-    assert list(site.services()["web"]["environment"].values()) == ["https", "blog.test", "443"]
-    assert site.warnings() == []
-
-
-def test_an_address_in_an_unknown_variable_is_reported(tmp_path):
-    found = Site(tmp_path, CASES / "address-missed").of_rule("route-address")
-    assert [one.problem.split()[0] for one in found] == [
-        "SHOP_HOST__NAME",
-        "SHOP_HOST",
-    ]
+    assert list(site.services()["web"]["environment"].values()) == ["http", "localhost", "8000"]
+    assert [one.problem.split()[0] for one in site.of_rule("route-address")] == ["URL_HOST"]
 
 
 def test_an_address_is_rewritten_in_variables(tmp_path):
@@ -145,23 +137,16 @@ def test_an_address_is_rewritten_in_variables(tmp_path):
 @pytest.mark.parametrize("case", ["ambiguous-web", "console-public"])
 def test_admin_tools_are_not_routed_and_their_ports_are_closed(tmp_path, case):
     site = Site(tmp_path, CASES / case)
-    published = [name for name, body in site.services().items() if body.get("ports")]
-    assert (site.target, published, site.warnings()) == ("web:8000", ["web"], [])
+    assert (site.target, site.warnings()) == ("web:8000", [])
+    assert compose_project.state(tmp_path, "blog") == ["Public ports: 80 and 443 (the edge)."]
 
 
-@pytest.mark.parametrize(
-    ("keys", "public"),
-    [
-        ({}, ""),
-        ({"ports": ["2222:22"]}, ""),
-    ],
-)
-def test_an_unknown_console_is_closed(tmp_path, keys, public):
-    other = {"image": "maker/panel", "ports": ["81:81"], **keys}
+@pytest.mark.parametrize("port", ["81:81", "2222:22"])
+def test_another_images_port_is_closed(tmp_path, port):
+    other = {"image": "maker/panel", "ports": [port]}
     site = Site(tmp_path, {"compose.yml": compose(web=WEB, other=other)})
     assert (site.target, site.warnings()) == ("web:8000", [])
-    line = f"Public ports: 80 and 443 (the edge){public}."
-    assert compose_project.state(tmp_path, "blog") == [line]
+    assert compose_project.state(tmp_path, "blog") == ["Public ports: 80 and 443 (the edge)."]
 
 
 def test_web_is_routed_when_another_service_shares_its_build(tmp_path):

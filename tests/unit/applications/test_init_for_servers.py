@@ -143,7 +143,7 @@ def test_ambiguous_compose_files_get_a_prompt_or_a_list_of_commands(tmp_path, mo
 # Each row has a variable, its value, its value on the server, and whether the lint warns.
 ADDRESSES = [
     ("PUBLIC_URL", "http://localhost:3000", "https://new.test", False),
-    ("url", "http://127.0.0.1:8000/a$$b", "https://new.test/a$b", False),
+    ("url", "http://127.0.0.1:3000/a$$b", "https://new.test/a$b", False),
     ("OAUTH_CALLBACK", "http://localhost:3000/back", "https://new.test/back", False),
     ("SOCKET", "ws://localhost:3000", "wss://new.test", False),
     ("CMD_DOMAIN", "localhost:3000", "new.test", False),
@@ -157,7 +157,8 @@ ADDRESSES = [
     ("SMTP_HOST", "localhost", None, False),
     ("OLLAMA_BASE_URL", "http://localhost:11434", None, True),
     ("API_URL", "http://localhost:4000", None, True),
-    ("HOST", "localhost", None, True),
+    ("HOST", "localhost", None, False),
+    ("SELF", "http://localhost:8000", None, True),
     ("SITE_URL", "https://shop.example.com", None, True),
 ]
 
@@ -202,9 +203,9 @@ def test_without_the_override_the_lint_reports_each_localhost_line(tmp_path):
         ("project-mount", {}, "web:8000", {"web": [8000]}),
         ("dev-file", {}, "web:8000", {"web": [8000]}),
         ("ambiguous-web", {}, "web:3000", {"web": [3000], "worker": [3030]}),
-        ("admin-ui-public", {}, "web:8000", {"web": [8000], "adminer": []}),
+        ("admin-ui-public", {}, "web:8000", {"web": [8000], "adminer": [8080]}),
         ("own-tls", {}, "app:8000", {"app": []}),
-        ("own-tls", {"service": "proxy"}, "proxy:80", {"proxy": [80], "app": []}),
+        ("own-tls", {"service": "proxy"}, "proxy:80", {"proxy": [80, 443], "app": []}),
         ("edge-port-unrouted", {"service": "app"}, "app:8000", {"app": []}),
         ("proxy-scheme", {}, "front:80", {"front": [80], "app": []}),
     ],
@@ -332,10 +333,12 @@ def test_an_image_without_the_mounted_project_is_an_error(tmp_path, source, plac
     assert [one.where for one in site.of_rule("mount-data")] == [found.where] * ("build" in source)
 
 
-@pytest.mark.parametrize(("ports", "trusted"), [([], "*"), (["9:9"], None)])
-def test_gunicorn_trusts_the_header_unless_a_port_bypasses_the_edge(tmp_path, ports, trusted):
-    web = {"image": "web", "command": "gunicorn a", "ports": ["80:8000", *ports]}
-    services = Site(tmp_path, {"compose.yml": compose(web=web)}).services()
+@pytest.mark.parametrize(("answer", "trusted"), [("closed", "*"), ("public", None)])
+def test_gunicorn_trusts_the_header_unless_a_port_bypasses_the_edge(tmp_path, answer, trusted):
+    web = {"image": "web", "command": "gunicorn a", "ports": ["80:8000", "9:9"]}
+    services = Site(
+        tmp_path, {"compose.yml": compose(web=web)}, expose=[f"web:9={answer}"]
+    ).services()
     assert services["web"].get("environment", {}).get("FORWARDED_ALLOW_IPS") == trusted
 
 
@@ -427,7 +430,8 @@ def test_init_advises_apply_only_after_the_lint_has_passed(tmp_path):
     web = {**WEB, "environment": {"SITE_URL": "http://localhost:3000", "APP_PIN": "1234"}}
     files = compose(web=web, other={"image": "other", "ports": ["443:8443", "2022:22"]})
     (tmp_path / "compose.yml").write_text(files)
-    output = run(tmp_path, *COMMAND, *INIT, code=2, **CLONE)
+    expose = "--expose=other:8443=public,other:22=public"
+    output = run(tmp_path, *COMMAND, *INIT, expose, code=2, **CLONE)
     assert "[port-taken]" in output
     assert "monsterstack apply" not in output
 

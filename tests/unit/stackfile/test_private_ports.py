@@ -144,12 +144,12 @@ def test_the_tutorials_stack_file_keeps_its_port():
     ("name", "expected"),
     [
         ("edge", [80, 443]),
-        ("map", [8090]),
-        ("monitoring", [3000, 9090, 9093]),
-        ("portainer", [9000]),
+        ("map", []),
+        ("monitoring", []),
+        ("portainer", []),
     ],
 )
-def test_a_bundled_stack_keeps_its_ports(name, expected):
+def test_of_the_bundled_stacks_only_the_edge_publishes_ports(name, expected):
     folder = PROJECT / "stacks" / name
     written = yaml.safe_load((folder / "definition.yml").read_text())["stack_definition"]
     document = plain_stacks.read(folder, Definition(profiles=["grafana"]), {}).read.document
