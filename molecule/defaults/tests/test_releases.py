@@ -1,5 +1,6 @@
 """An ordinary application passes the safe defaults in silence."""
 
+import re
 import uuid
 
 import pytest
@@ -9,11 +10,7 @@ from tests.machines.command import warnings_in
 
 pytestmark = pytest.mark.machines
 
-DJANGO_SETTINGS = """
-import os
-SECRET_KEY = os.environ["SECRET_KEY"]
-DATABASES["default"]["NAME"] = "/data/db.sqlite3"
-"""
+DJANGO_SETTINGS = 'import os\nSECRET_KEY = os.environ["SECRET_KEY"]\n'
 
 
 def test_an_ordinary_site_is_released_and_rolled_back_without_a_warning(site):
@@ -40,6 +37,10 @@ class Django(defaults.InitSite):
     def create(self):
         growth.Repository.create(self)
         notes.start_project(self, DJANGO_SETTINGS)
+        # django-admin changes the quotes if black is installed.
+        settings = (self.folder / notes.SETTINGS).read_text()
+        moved = re.sub(r"BASE_DIR / .db\.sqlite3.", '"/data/db.sqlite3"', settings)
+        self.write(notes.SETTINGS, moved)
         self.add_services(web={"volumes": [".:/app", "data:/data"], "env_file": ".env"})
 
 
