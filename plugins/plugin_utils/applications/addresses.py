@@ -30,7 +30,7 @@ _OWN = re.compile(
 )
 # With these words, a container means to listen, or to call itself.
 _INNER = re.compile(r"INTERNAL|PRIVATE|LOCAL|LISTEN|BIND|HEALTH|UPSTREAM|URLS")
-_BLANK = re.compile(r"(?i)(?:replace|change)[-_]?me|your[-_.]?domain")
+_BLANK = re.compile(r"(?i)\b(?:(?:replace|change)[-_]?me|your[-_.]?domain)\b")
 
 
 @dataclass(frozen=True)

@@ -159,6 +159,7 @@ ADDRESSES = [
     ("API_URL", "http://localhost:4000", None, True),
     ("HOST", "localhost", None, False),
     ("SELF", "http://localhost:8000", None, True),
+    ("BASE_URL", "https://exchangemetrics.test", None, False),
     ("SITE_URL", "https://shop.example.com", None, True),
 ]
 
