@@ -51,7 +51,6 @@
     stack_before: "{{ stack_resolved_config.before }}"
     stack_cluster: "{{ stack_resolved_config.cluster }}"
     stack_configs: "{{ stack_resolved_config.configs }}"
-    stack_defer: "{{ stack_resolved_config.defer }}"
     stack_document: "{{ stack_resolved_config.document }}"
     stack_force: "{{ stack_resolved_config.force }}"
     stack_hooks: "{{ stack_resolved_config.hooks }}"

@@ -158,7 +158,7 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
                 inputs["folder"],
                 inputs["build_args"],
             )
-        self._findings += waiting.findings(stack, waiting.services(context.draft, running), stale)
+        self._findings += waiting.findings(stack, stale)
 
     def _cluster_plan(self, args: Mapping[str, Any]) -> dict[str, Any]:
         """Make the cluster plan directly, because its action would print a rejection."""

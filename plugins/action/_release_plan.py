@@ -12,7 +12,7 @@ from typing import Any
 
 from ..module_utils.engine import envelope
 from ..module_utils.engine.client import EngineError
-from ..module_utils.lint import readings, waiting
+from ..module_utils.lint import readings
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.passwords import as_variables
@@ -50,7 +50,6 @@ from ..plugin_utils.stackfile.secret_values import secret_names
 
 TEMPLATE = "lookup('ansible.builtin.template', __stack_path, template_vars=__stack_variables)"
 SSH_PORTS = "stack_host_info.ssh.ports | default([], true)"
-SERVICES = "stack_host_info.stacks[stack_name].services | default({})"
 
 
 class ModuleError(Exception):
@@ -82,8 +81,7 @@ class ActionModule(StackAction):
             return {"changed": False, "text": text, "_ansible_no_log": True}
         if request.purpose is Purpose.EVALUATE:
             if result := _plan_from_facts(request, text, running.get("standing")):
-                services = self._inputs.evaluate(SERVICES)
-                return {**result, "waiting": waiting.services(config.document, services)}
+                return result
         else:
             rules = {"strict": False, "ignore": {}, **config.lint_rules}
             if findings := check_lint("lint", rules):
@@ -109,8 +107,8 @@ class ActionModule(StackAction):
             smoke=smoke if has_checks else {},
         )
         if purpose is Purpose.EVALUATE:
-            # A deferred change alone is no reason for a release.
-            return replace(request, config=replace(request.config, defer=True))
+            # Leaving the network `edge` alone is no reason for a release.
+            return replace(request, config=replace(request.config, is_update=False))
         return replace(
             request,
             folder=f"{inputs.value('dir')}/{config.name}",

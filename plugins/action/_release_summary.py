@@ -25,7 +25,6 @@ SPEC: dict[str, Any] = {
     "sources": {"type": "str", "default": ""},
     "registry": {"type": "str", "default": ""},
     "standby": {"type": "dict", "default": {}},
-    "waiting": {"type": "list", "elements": "str", "default": []},
     "lost": {"type": "int", "default": 0},
 }
 
@@ -99,12 +98,10 @@ def registry_hosts(
 
 
 def _updates(args: Mapping[str, Any], facts: Sequence[Mapping[str, Any]]) -> list[str]:
-    """Return warnings for what was not released: edited sources, and deferred changes."""
+    """Return a warning for edited sources that were not released."""
     inputs = args["inputs"]
     seeds = [host["sources"] for host in facts if "sources" in host]
     build = inputs["build"] if args["sources"] else {}
     changed = changed_sources(build, args["images"], seeds, args["sources"], inputs["build_args"])
-    if not changed and not args["waiting"]:
-        return []
-    found = waiting.findings(inputs["name"], args["waiting"], changed, inputs.get("auto_tag", True))
+    found = waiting.findings(inputs["name"], changed, inputs.get("auto_tag", True))
     return [f"Warning: {one.problem}. {one.remedy}" for one in found]

@@ -45,11 +45,6 @@ options:
     description: The stack's standby images by host name, for a run that recorded no release.
     type: dict
     default: {}
-  waiting:
-    description: The services with deferred changes.
-    type: list
-    elements: str
-    default: []
   lost:
     description: Fail if this number of lost requests is not 0.
     type: int

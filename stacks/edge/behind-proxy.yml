@@ -62,10 +62,6 @@ services:
       resources:
         limits: {cpus: "${PROXY_CPUS}", memory: "${PROXY_MEMORY}", pids: 256}
       labels:
-        monsterstack.swarm.deferred: configs.forwarder
-        monsterstack.swarm.deferred-while: |
-          tune.bufsize ${MAX_HEADER_BYTES}
-          timeout connect ${DIAL_TIMEOUT}
         traefik.enable: "true"
         traefik.swarm.lbswarm: "true"
         traefik.swarm.network: edge_forward

@@ -78,10 +78,6 @@ services:
       resources:
         limits: {cpus: "${PROXY_CPUS}", memory: "${PROXY_MEMORY}"}
         reservations: {memory: 64M}
-      # A running edge gets these changes with its next update: see docs/monitoring.md.
-      labels:
-        monsterstack.swarm.deferred: >-
-          command.--experimental environment.EDGE_PLUGIN working_dir configs.plugin configs.plugin_manifest
 
   # Gives the proxy beside it its rules and certificates, without a restart of the proxy.
   files:
@@ -118,13 +114,8 @@ services:
       resources:
         limits: {cpus: "0.10", memory: 32M}
       labels:
-        monsterstack.swarm.deferred: configs.rules@3
-        monsterstack.swarm.deferred-while: |
-          {average: ${RATE_LIMIT}, burst: ${RATE_BURST}}
-          referrerPolicy: "${REFERRER_POLICY}"
-          customFrameOptionsValue: "${FRAME_OPTIONS}"
-          stsSeconds: ${HSTS_SECONDS}
-          {dialTimeout: ${DIAL_TIMEOUT},
+        # Preflight reads this label, and rejects an older checkout that would turn a limit off.
+        monsterstack.swarm.limits: "{average: ${RATE_LIMIT}, stsSeconds: ${HSTS_SECONDS}}"
 
   # Reads what runs from the managers' engines. It answers only what Traefik asks for.
   socket:

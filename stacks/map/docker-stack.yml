@@ -33,8 +33,6 @@ services:
       resources:
         limits: {cpus: "0.50", memory: "${MEMORY}", pids: 200}
         reservations: {memory: 48M}
-      labels:
-        monsterstack.swarm.deferred: deploy.resources.limits.pids
 
   # The only part that has Docker's socket. socket.cfg says which requests pass.
   socket:
@@ -67,7 +65,6 @@ services:
       resources:
         limits: {cpus: "0.20", memory: 64M, pids: 1100}  # HAProxy starts a thread for each core, up to 1024
       labels:
-        monsterstack.swarm.deferred: healthcheck deploy.resources.limits.pids
         monsterstack.swarm.audit.4.1: runs as root -- the socket proxy needs root to open Docker's socket, and has no capabilities
         monsterstack.swarm.audit.5.32: /var/run/docker.sock -- the socket proxy passes only a few read requests, in an internal network
 

@@ -1,7 +1,7 @@
 ---
 # Metrics, alerts and dashboards for the cluster: docs/monitoring.md.
 # Services call each other by their full names: another stack in a shared network may have the same short ones.
-# The labels monsterstack.swarm.deferred and monsterstack.swarm.audit.* are explained in docs/monitoring.md.
+# The labels monsterstack.swarm.audit.* are explained in docs/monitoring.md.
 x-confined: &confined
   read_only: true
   cap_drop: [ALL]
@@ -52,9 +52,6 @@ services:
         reservations: {memory: 128M}
       labels:
         monsterstack.swarm.shared-edge: "true"  # it scrapes the proxies there
-        monsterstack.swarm.deferred: >-
-          deploy.resources.limits.cpus=1.0 deploy.resources.limits.pids
-          configs.tasks-05530b configs.jobs-2186b5 configs.cluster-2727c4@2 configs.postgres-2d3b12 configs.expiry-8c06b5
 
   alertmanager:
     <<: *confined
@@ -80,8 +77,6 @@ services:
       update_config: *update
       resources:
         limits: {cpus: "0.50", memory: 128M, pids: 500}
-      labels:
-        monsterstack.swarm.deferred: deploy.resources.limits.cpus deploy.resources.limits.pids
 
   # The watchdog reports only what the services above cannot: their own failure. So no alert is sent twice.
   # It keeps no data, and moves if its own node dies. definition.yml mounts its configuration.
@@ -111,8 +106,6 @@ services:
       update_config: {<<: *update, order: start-first}
       resources:
         limits: {cpus: "0.50", memory: 256M, pids: 500}
-      labels:
-        monsterstack.swarm.deferred: command.--storage.tsdb.max-block-chunk-segment-size
 
   watchdog-alertmanager:
     <<: *confined
@@ -174,10 +167,6 @@ services:
       update_config: *update
       resources:
         limits: {cpus: "${GRAFANA_CPUS}", memory: "${GRAFANA_MEMORY}", pids: 500}
-      labels:
-        monsterstack.swarm.deferred: >-
-          deploy.resources.limits.cpus=1.0 deploy.resources.limits.pids
-          configs.datasource environment.GF_PROMETHEUS_PASSWORD__FILE environment.GF_PLUGINS_PREINSTALL_DISABLED
 
   # Prometheus finds both exporters by the node's ID in their host names, so a dead node stays a target.
   node-exporter:
@@ -209,7 +198,6 @@ services:
       resources:
         limits: {cpus: "0.50", memory: 64M, pids: 500}
       labels:
-        monsterstack.swarm.deferred: deploy.resources.limits.pids
         monsterstack.swarm.audit.5.6: / -- the node exporter measures the node's file systems, read-only and as the user nobody
 
   cadvisor:
@@ -239,7 +227,6 @@ services:
       resources:
         limits: {cpus: "0.50", memory: "${CADVISOR_MEMORY}", pids: 500}
       labels:
-        monsterstack.swarm.deferred: deploy.resources.limits.pids
         monsterstack.swarm.audit.4.1: runs as root -- cAdvisor needs root to open the sockets of Docker and containerd
         monsterstack.swarm.audit.5.4: >-
           has more than the default: CAP_DAC_READ_SEARCH --
@@ -267,8 +254,6 @@ services:
       update_config: {<<: *update, order: start-first}
       resources:
         limits: {cpus: "0.50", memory: 128M, pids: 200}
-      labels:
-        monsterstack.swarm.deferred: deploy.resources.limits.pids
 
   # Read-only access to the managers' API, for `swarm` and for Prometheus's service discovery.
   socket:
@@ -300,7 +285,6 @@ services:
       resources:
         limits: {cpus: "0.20", memory: 64M, pids: 1100}  # HAProxy starts a thread for each core, up to 1024
       labels:
-        monsterstack.swarm.deferred: healthcheck deploy.resources.limits.pids
         monsterstack.swarm.audit.4.1: runs as root -- the socket proxy needs root to open Docker's socket, and has no capabilities
         monsterstack.swarm.audit.5.32: /var/run/docker.sock -- the socket proxy passes only a few read requests, in an internal network
 

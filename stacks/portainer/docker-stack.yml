@@ -23,7 +23,6 @@ services:
       resources:
         limits: {cpus: "1.0", memory: 512M, pids: 500}
       labels:
-        monsterstack.swarm.deferred: read_only cap_drop volumes deploy.resources.limits.cpus deploy.resources.limits.pids
         monsterstack.swarm.audit.4.1: runs as root -- Portainer's image runs as root, which owns its volume; the server has no capabilities
         monsterstack.swarm.audit.4.6: has no health check -- Portainer's image has no shell and no HTTP client
 
@@ -43,7 +42,6 @@ services:
       resources:
         limits: {cpus: "1.0", memory: 256M, pids: 500}
       labels:
-        monsterstack.swarm.deferred: cap_drop cap_add deploy.resources.limits.cpus deploy.resources.limits.pids
         monsterstack.swarm.disposable: /app  # the agent makes a new certificate there after each start
         monsterstack.swarm.audit.4.1: runs as root -- Portainer's agent needs root to open Docker's socket
         monsterstack.swarm.audit.4.6: has no health check -- Portainer's agents find each other by DNS, which lists only healthy tasks

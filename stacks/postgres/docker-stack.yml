@@ -44,7 +44,6 @@ services:
       mode: global
       endpoint_mode: dnsrr
       placement: *placement
-      labels: {monsterstack.swarm.deferred: healthcheck.start_period=24h0m0s}
       update_config: {parallelism: 1, order: stop-first, delay: 5s, monitor: 105s, failure_action: rollback}
       rollback_config: {parallelism: 1, order: stop-first, delay: 5s}
       resources:

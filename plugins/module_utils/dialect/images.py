@@ -6,11 +6,10 @@ from __future__ import annotations
 
 import copy
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ..model.references import familiar, parse_reference
-from ..stackfile import deferrals
 from ..stackfile.compose import Service
 from ..stackfile.dialect import ImageConfig, notes_of, with_notes
 from .lifecycle import START_PERIOD, START_SECONDS, revise_order
@@ -38,8 +37,6 @@ UNUSED = ("/data/configdb",)
 _SCRATCH = re.compile(r"(?:/var)?/(?:run|tmp)(?:/.*)?|/sys/.*")
 # Shell patterns for 127.0.0.0/8, ::ffff:127.0.0.0/104 and ::1, as /proc/net/tcp and tcp6 show them.
 _LOOPBACK = ("??????7F", "0000000000000000FFFF0000??????7F", "00000000000000000000000001000000")
-# A running service gets the default check with its next change. A new script needs a new number.
-_DEFERRED_CHECK = "healthcheck@2"
 
 
 def usual_folders(service: Service) -> list[str]:
@@ -76,11 +73,6 @@ def listening_check(port: int) -> dict[str, Any]:
     return {"test": test, "interval": "10s", "start_period": START_PERIOD}
 
 
-def is_old_check(test: Sequence[str]) -> bool:
-    """Return whether a command is the default check of version 1.0, which accepts loopback."""
-    return any(word.startswith("for table in /proc/net/tcp /proc/net/tcp6; do ") for word in test)
-
-
 def completed(document: Mapping[str, Any], images: Mapping[str, ImageConfig]) -> dict[str, Any]:
     """Return the file with volumes and health checks for `images`, which are given by service.
 
@@ -106,5 +98,4 @@ def _add_check(draft: Draft, image: ImageConfig) -> None:
             draft.changed(f"may take {START_SECONDS} s to become healthy")
     elif draft.notes.ready_port and image.has_shell:
         draft.body["healthcheck"] = listening_check(draft.notes.ready_port)
-        draft.body.update(deferrals.marked(draft.body, [_DEFERRED_CHECK]))
         draft.changed(f"is healthy once it listens on port {draft.notes.ready_port}")

@@ -15,7 +15,7 @@ from typing import Any
 
 from ..model.references import familiar
 from ..records import history
-from ..release import deferred, deployable
+from ..release import deployable, task_spec
 from ..rollout import time_limits
 from ..stackfile import compose, relay, routes
 from ..stackfile.relay import RELAY, Edge, Listener, Membership
@@ -78,18 +78,8 @@ def with_running_image(
     return edge  # the stack's next release adds the digest
 
 
-def isolate(
-    stack: str,
-    given: Document,
-    edge: Edge,
-    current: Current,
-    move: Move,
-    defer: Callable[[Document], Document] = dict,
-) -> Isolation:
-    """Put a relay into a normalised compose file, as far as this release may.
-
-    `defer` removes the deferred changes from a compose file.
-    """
+def isolate(stack: str, given: Document, edge: Edge, current: Current, move: Move) -> Isolation:
+    """Put a relay into a normalised compose file, as far as this release may."""
     written = relay.without_relay(given)
     wanted = _listeners(stack, written)
     if not wanted or not relay.fits(stack, written):
@@ -107,7 +97,7 @@ def isolate(
         body = _relay(stack, written, edge, current, renew)
         return relay.with_relay(stack, written, layout, body, edge)
 
-    replaced = _replaced(defer(built(kept, renew=False)), current)
+    replaced = _replaced(built(kept, renew=False), current)
     moving = _moving(written, replaced, move)
     layout = {name: target[name] if name in moving else kept[name] for name in members}
     document = built(layout, renew=bool(moving))
@@ -162,7 +152,7 @@ def _replaced(document: Document, current: Current) -> set[str]:
         and name != RELAY
         and (
             not history.same_image(body["image"], current.running[name]["image"])
-            or (name in old["services"] and not deferred.keeps_tasks(old, new, name))
+            or (name in old["services"] and not task_spec.keeps_tasks(old, new, name))
         )
     }
 

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 
 from ..dialect.lifecycle import STOP_FIRST
 from ..model.api import Api
-from ..release import deferred
+from ..release import task_spec
 from ..release.changes import ServiceChange
 from ..stackfile import compose, pauses, relay, route_labels
 from ..stackfile.compose import Service
@@ -29,7 +29,7 @@ def lines(
         if entry.get("action") != "changed" or not route_labels.rules_of(service.labels):
             continue
         is_known = name in recorded.get("services", ())
-        keeps_tasks = is_known and deferred.keeps_tasks(recorded, document, name)
+        keeps_tasks = is_known and task_spec.keeps_tasks(recorded, document, name)
         is_replaced = "image" in entry["reasons"] or not keeps_tasks
         if is_replaced and entry["replicas_from"] != 0 and pauses.pauses(service, nodes):
             reason, remedy = _cause(service, _is_chosen(document, name))

@@ -32,16 +32,6 @@ def likely_pulls(document: Api, running: Mapping[str, Api]) -> dict[str, bool]:
     return wanted
 
 
-def awaiting_check(document: Api) -> list[str]:
-    """Return the services whose default health check waits until a release has found a shell."""
-    return [
-        name
-        for name, notes in notes_of(document).items()
-        if notes.image and notes.image.has_shell is None and not notes.image.has_check
-        if _is_unchecked(notes, document["services"].get(name) or {})
-    ]
-
-
 def _is_unchecked(notes: Notes, body: Api) -> bool:
     return bool(notes.ready_port and not body.get("healthcheck"))
 

@@ -7,7 +7,6 @@ Options and results have the names that the module stack_release documents.
 
 from __future__ import annotations
 
-import base64
 import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
@@ -35,7 +34,6 @@ from ..records.store import look_at_releases
 from ..records.stored import Record, current_record, read_records
 from ..release import (
     changes,
-    deferred,
     deployable,
     jobs,
     manual_changes,
@@ -54,7 +52,6 @@ from ..stackfile.schedule import is_cronjob
 from ..volumes import image_volumes
 from . import data, neighbours, public_ports
 from .data_facts import Release, good_files
-from .waiting import old_relays
 
 Changes = dict[str, changes.ServiceChange]
 
@@ -87,7 +84,6 @@ class Options:
     canary_seconds: float = 0
     serial: int = 0
     before: Mapping[str, int] = field(default_factory=dict)
-    defer: bool = True  # deferred changes wait for a service's next restart
     edge: Api | None = None  # the fields of relay.Edge
     move: Move = Move.SAFE  # which services may leave the network `edge`
     restores: bool = False  # the text is a recorded release
@@ -110,7 +106,6 @@ class _StackView:
     running: dict[str, dict[str, Any]]
     snapshot: verdict.Snapshot
     cluster: volumes.Cluster
-    configs: dict[str, str]  # the texts of the mounted configs, by full name
 
     @classmethod
     def read(cls, engine: Engine, options: Options) -> _StackView:
@@ -123,17 +118,7 @@ class _StackView:
         if options.volumes is not None:
             cluster = volumes.cluster_of(stack, snapshot.nodes, snapshot.services, snapshot.tasks)
             cluster = replace(cluster, network_mounts=options.network_mounts)
-        mounted = {name for service in running.values() for name in service["mounts"]}
-        texts = {
-            spec["Name"]: base64.b64decode(spec.get("Data", "")).decode(errors="replace")
-            for spec in (config["Spec"] for config in configs)
-            if spec.get("Name") in mounted
-        }
-        return cls(engine, stack, options, records, running, snapshot, cluster, texts)
-
-    def defer(self, document: Api) -> deferred.Deferral:
-        last = current_record(self.records) if self.options.defer else None
-        return deferred.defer(document, last, self.running, self.configs)
+        return cls(engine, stack, options, records, running, snapshot, cluster)
 
     def summary(self) -> dict[str, Any]:
         return history.summary(self.records, self.running, self.engine.get("/secrets"))
@@ -168,7 +153,7 @@ def read(engine: Engine, params: Mapping[str, Any], docker: str = "") -> dict[st
         result |= _recorded_release(
             view, number, params.get("secret_names"), params.get("replicas")
         )
-    omitted = ["stands", "relay_nodes", "waiting", "unjudged", "recorded_routes", "port_findings"]
+    omitted = ["stands", "relay_nodes", "unjudged", "recorded_routes", "port_findings"]
     if options.compose_text is not None:
         result |= encode(_compare_text(view, Tools(engine, docker)))
         omitted += VOLUME_RESULTS if options.volumes is None else ()
@@ -236,16 +221,23 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         given = volumes.placed(stack, given, volume_options, view.cluster)
     good, names = current_record(view.records), list(options.jobs)
     recorded = (good or {}).get("compose") or {}
+    adopted = [] if options.move is Move.ALL else restarts.without_condition(recorded)
     if options.restores:
         # A release from when today's jobs were services must not bring them back.
         today = start_order.jobs_of(recorded)
         names += sorted(today & given["services"].keys())
     else:
-        given = start_checks.carried_over(restarts.translated(given, names), recorded)
+        given = restarts.translated(given, [*names, *adopted])
+        given = start_checks.carried_over(given, recorded)
     isolated = _isolated(view, given, digest_of)
-    deferral = view.defer(isolated.document)
-    given = deferral.document
+    given = isolated.document
     if not options.restores:
+        staying = [
+            name
+            for name in given["services"].keys() & adopted
+            if start_checks.keeps_its_tasks(name, given, recorded, view.running)
+        ]
+        given = restarts.translated(given, [*names, *staying])
         given = _with_image_volumes(view, given, recorded, tools)
         given = start_checks.added(view.engine, given, recorded, view.running)
         given = update_defaults.with_rollback(given, names, recorded, view.running)
@@ -268,8 +260,6 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         for name, lines in drifted.items():
             entries[name]["by_hand"] = lines
     comparison = _compare_document(view, document, entries, found, steps)
-    unchecked = image_configs.awaiting_check(document) if options.defer else []
-    unchecked = [name for name in unchecked if entries[name]["action"] == "unchanged"]
     return replace(
         comparison,
         text=text,
@@ -280,16 +270,14 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         registries=sorted({references.registry_of(image.name) for image in images}),
         client_warnings=private_ports.remaining_warnings(warnings),
         port_findings=[finding.to_json() for finding in port_findings],
-        waiting=sorted({*deferral.waiting, *old_relays(document), *unchecked}),
         touched=touched,
         data_questions=questions,
         plan_lines=[
             *comparison.plan_lines,
             *dialect.plan_lines(given, {name: entry["action"] for name, entry in entries.items()}),
-            *image_volumes.plan_lines(deferral.document, given),
+            *image_volumes.plan_lines(isolated.document, given),
             *pause_notice.lines(stack, document, entries, recorded, len(view.snapshot.nodes)),
             *isolated.lines,
-            *deferral.lines(stack),
             *port_lines,
         ],
         steps=isolated.steps + comparison.steps,
@@ -383,7 +371,6 @@ def _isolated(view: _StackView, given: Api, digest_of: DigestOf | None) -> isola
         isolation.with_running_image(relay.Edge(**edge), services, digest_of),
         current,
         view.options.move,
-        lambda document: view.defer(document).document,
     )
 
 

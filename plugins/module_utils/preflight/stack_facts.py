@@ -16,7 +16,6 @@ from ..engine import host, lock, owners, recovery_record
 from ..engine.client import Engine, stack_filter
 from ..images import standby
 from ..lint.container_data import RUNNING_FACT, running_tasks
-from ..lint.waiting import service_facts
 from ..model import run_labels
 from ..model.api import Api
 from ..nodes import single_points
@@ -27,6 +26,7 @@ from ..release import move_record
 from ..release.services import standing
 from ..rollout.ports import published
 from ..stackfile import schedule
+from ..volumes.container_data import disposable_paths
 from .stack_requests import records_filter
 
 
@@ -78,3 +78,19 @@ def _summarise_releases(
         "standing": standing(engine, stack, records, running, names),
         "standby": standby.by_hostname(records, nodes, tasks),
     }
+
+
+def service_facts(services: Sequence[Api]) -> dict[str, Any]:
+    """Return host.summarise_services, with the keys that the check of container data needs."""
+    stacks = host.summarise_services(services)
+    for service in services:
+        spec = service["Spec"]
+        labels = spec.get("Labels") or {}
+        if stack := labels.get(host.STACK_LABEL):
+            facts = stacks[stack]["services"][spec["Name"].removeprefix(f"{stack}_")]
+            if disposable := disposable_paths(labels):
+                facts["disposable"] = disposable
+            placement = (spec.get("TaskTemplate") or {}).get("Placement") or {}
+            if constraints := placement.get("Constraints"):
+                facts["constraints"] = constraints
+    return stacks

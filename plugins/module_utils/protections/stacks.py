@@ -33,9 +33,9 @@ def read_protections(services: Iterable[Api], secrets: Iterable[Api]) -> dict[st
         secret = _secret(files, "edge", CERTIFICATES, stored)
         if secret and GIVEN in (secret["Spec"].get("Labels") or {}):
             add("edge_certificates", True, secret.get("CreatedAt"))
-        label = (files["Spec"].get("Labels") or {}).get("monsterstack.swarm.deferred-while", "")
+        labels = " ".join((files["Spec"].get("Labels") or {}).values())
         for name, pattern in _EDGE_LIMITS.items():
-            if (match := re.search(pattern, label)) and match[1] != "0":
+            if (match := re.search(pattern, labels)) and match[1] != "0":
                 add(f"edge_env.{name}", True, files.get("UpdatedAt"))
     if watchdog := by_name.get("monitoring_watchdog"):
         add("monitoring_env.WATCHDOG", True, watchdog.get("CreatedAt"))

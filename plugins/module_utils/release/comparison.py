@@ -44,7 +44,6 @@ class Comparison:
     # The changes.
     plan: dict[str, ServiceChange] = field(default_factory=dict)
     plan_lines: list[str] = field(default_factory=list)
-    waiting: list[str] = field(default_factory=list)  # the services with deferred changes
     touched: list[str] = field(default_factory=list)
     data_questions: list[dict[str, Any]] = field(default_factory=list)
     obstacles: dict[str, Any] = field(default_factory=dict)

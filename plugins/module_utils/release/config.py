@@ -67,7 +67,7 @@ class StackConfig:
     recreate: list[str] = field(default_factory=list)
     registries: list[str] = field(default_factory=list)
     serial: int = 0
-    defer: bool = True
+    is_update: bool = False  # a deploy of the whole stack without a tag
     kept: KeptData | None = None
     has_move_page: bool = False  # the maintenance page of a database's move is on
 

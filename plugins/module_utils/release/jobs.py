@@ -17,7 +17,7 @@ from ..model.references import familiar, parse_reference
 from ..records import history
 from ..records.stored import Record
 from ..rollout import timing
-from ..stackfile import compose, deferrals, dialect, start_order
+from ..stackfile import compose, databases, dialect, start_order
 from ..stackfile.compose_values import ComposeError
 from . import deployable, sequence
 
@@ -115,7 +115,7 @@ def _as_service(job: Mapping[str, Any]) -> dict[str, Any]:
 def _job_hash(document: Document, name: str) -> str:
     """The hash of what a job does. A job's digest is looked up in every run, so it is left out."""
     body, definitions = history.configurations(document)[name]
-    body = deferrals.without_sysctls(body)
+    body = databases.without_sysctls(body)
     image = parse_reference(str((document["services"][name] or {}).get("image") or ""))
     what = {k: v for k, v in body.items() if k not in (*NOT_FOR_JOBS, "deploy", "networks")}
     return history.sha256([familiar(image.name), image.tag, what, definitions["configs"]])

@@ -210,7 +210,7 @@ class _Phases:
             step["changed"] = sorted({*step["changed"], *early["services"]})
         config, last = self.request.config, self.request.state.last or RecordId()
         # rolling_update.yml without a tag creates missing databases, even if no service changes.
-        is_update = self.request.purpose is Purpose.RELEASE and not config.defer
+        is_update = self.request.purpose is Purpose.RELEASE and config.is_update
         repairs = is_update and not self.comparison.deploy_needed
         databases = (self.deploys or repairs) and bool(config.databases) and not config.recorded
         # Many applications migrate when they start, without a job.

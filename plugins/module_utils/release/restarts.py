@@ -12,26 +12,35 @@ import copy
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ..stackfile import compose, deferrals
+from ..rollout.exits import NEVER_ENTRY, NEVER_LABEL
+from ..stackfile import compose
+from ..stackfile.schema import pairs
 
-PATH = "deploy.restart_policy.condition"
 
-
-def translated(document: Mapping[str, Any], jobs: Collection[str] = ()) -> dict[str, Any]:
+def translated(document: Mapping[str, Any], left_out: Collection[str] = ()) -> dict[str, Any]:
     """Return the document with a restart condition for each service that may end.
 
-    A running service gets it with its next change. Raises ComposeError.
+    Raises ComposeError.
     """
     result = copy.deepcopy(dict(document))
     for name, service in compose.parse(document).services.items():
-        if service.may_end and service.restart.condition == "any" and name not in jobs:
+        if service.may_end and service.restart.condition == "any" and name not in left_out:
             body = result["services"][name]
-            deploy = deferrals.marked(body, [PATH])["deploy"]
-            body["deploy"] = {
-                **deploy,
-                "restart_policy": {
-                    **(deploy.get("restart_policy") or {}),
-                    "condition": "on-failure",
-                },
-            }
+            deploy = body.get("deploy") or {}
+            labels = {**pairs(deploy.get("labels")), NEVER_LABEL: NEVER_ENTRY}
+            policy = {**(deploy.get("restart_policy") or {}), "condition": "on-failure"}
+            body["deploy"] = {**deploy, "labels": labels, "restart_policy": policy}
     return result
+
+
+def without_condition(recorded: Mapping[str, Any]) -> list[str]:
+    """Return the services of a recorded release that have no restart condition, as after `adopt`.
+
+    Adding the condition replaces their tasks, so they get it with their next change.
+    """
+    names = []
+    for name, body in (recorded.get("services") or {}).items():
+        deploy = (body or {}).get("deploy") or {}
+        if (deploy.get("restart_policy") or {}).get("condition", "any") == "any":
+            names.append(name)
+    return names

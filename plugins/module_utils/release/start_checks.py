@@ -16,7 +16,7 @@ from ..engine.client import Engine
 from ..model.api import Api
 from ..records import history
 from ..stackfile.dialect import notes_of
-from . import deferred
+from . import task_spec
 
 KEY, INTERVAL = "start_interval", "1s"
 LEAST_API = (1, 44)  # Docker 25; an older engine or client rejects the key
@@ -58,7 +58,7 @@ def keeps_its_tasks(name: str, document: Api, recorded: Api, running: Mapping[st
     image, old = document["services"][name]["image"], (recorded.get("services") or {}).get(name)
     if not old:
         return history.same_image(image, running[name]["image"])
-    return history.same_image(image, old["image"]) and deferred.keeps_tasks(
+    return history.same_image(image, old["image"]) and task_spec.keeps_tasks(
         recorded, document, name
     )
 

@@ -25,7 +25,8 @@ QUICK_SECONDS = 10.0
 SHORT_WORK_SECONDS = 600.0
 # The limit for a service whose file says that it is never restarted.
 WORK_SECONDS = 86400.0
-# With this entry in its label, a service has `restart: "no"` (release/restarts.py).
+# With this entry in its label, a service has `restart: "no"` (release/restarts.py). Release records
+# store the label, and a rollback deploys it again, so its name must not change.
 NEVER_LABEL, NEVER_ENTRY = "monsterstack.swarm.deferred", "deploy.restart_policy.condition"
 CRONJOB = "swarm.cronjob.enable"  # swarm-cronjob starts such a service
 STACK_LABEL = "com.docker.stack.namespace"

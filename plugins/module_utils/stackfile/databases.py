@@ -15,9 +15,9 @@ from typing import Any
 from ..model import passwords, replaced
 from ..model.findings import Finding, error
 from ..model.text import did_you_mean
-from . import deferrals, objects, start_order
+from . import objects, start_order
 from .postgres_proxy import MEMBERS_NETWORK, PORT, POSTGRES, PROXY, proxy_service
-from .schema import as_list, as_mapping, networks_of
+from .schema import as_list, as_mapping, networks_of, pairs
 
 # PostgreSQL allows 63 characters, and a restore appends 16 to the database that it replaces.
 LONGEST_NAME = 47
@@ -138,8 +138,16 @@ def check_document(
     return findings
 
 
+def without_sysctls(body: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a service without the sysctls that `connected` adds."""
+    sysctls = pairs(body.get("sysctls"))
+    own = {key: value for key, value in sysctls.items() if SYSCTLS.get(key) != str(value)}
+    rest = {key: value for key, value in body.items() if key != "sysctls"}
+    return {**rest, "sysctls": own} if own else rest
+
+
 def _proxy(databases: Databases) -> dict[str, Any]:
-    proxy, labels = deferrals.generated(proxy_service()), {}
+    proxy, labels = proxy_service(), {}
     for name, database in databases.items():
         if extensions := database.get("extensions"):
             labels[f"{SETTINGS_LABEL}.{name}.extensions"] = " ".join(sorted(map(str, extensions)))
@@ -150,7 +158,8 @@ def _proxy(databases: Databases) -> dict[str, Any]:
     # Start scripts often wait for the old service by its name.
     if aliases := sorted(replaced.replaced_in(labels)):
         proxy["networks"][PROXY] = {"aliases": aliases}
-    proxy["deploy"]["labels"] |= labels
+    if labels:
+        proxy["deploy"]["labels"] = labels
     return proxy
 
 
@@ -162,7 +171,8 @@ def connected(document: Mapping[str, Any], databases: Databases) -> dict[str, An
         if names := [name for name, entry in databases.items() if service in entry["services"]]:
             networks = networks_of(body.get("networks")) or {"default": None}
             services[service] = {
-                **deferrals.with_sysctls(body, SYSCTLS),
+                **body,
+                "sysctls": {**SYSCTLS, **pairs(body.get("sysctls"))},
                 "networks": {**networks, PROXY: None},
                 "secrets": [*as_list(body.get("secrets")), *secret_names(names)],
                 "depends_on": [*as_list(body.get("depends_on")), PROXY],

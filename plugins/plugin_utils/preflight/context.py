@@ -363,7 +363,7 @@ class Context:
             recreate=names_in(values.get("recreate", "")),
             registries=self.registries,
             serial=whole(values.get("serial", 0)),
-            defer=bool(self.run.services) or not pulls,
+            is_update=pulls and not self.run.services,
             pipeline=whole(values.get("pipeline_number", 0)),
         )
 

@@ -200,7 +200,7 @@ def _comparison_options(
     if config.is_from_record or request.canary_seconds:
         move = Move.NONE
     else:
-        move = Move.SAFE if config.defer else Move.ALL
+        move = Move.ALL if config.is_update else Move.SAFE
     return comparison.Options(
         stack=stack,
         compose_text=text,
@@ -210,7 +210,6 @@ def _comparison_options(
         canary_seconds=request.canary_seconds,
         serial=config.serial,
         before=request.state.versions,
-        defer=config.defer and not config.is_from_record,
         edge=config.edge,
         move=move,
         restores=config.is_from_record,

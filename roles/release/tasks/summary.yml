@@ -17,7 +17,6 @@
       is_restore: "{{ archive_opened is defined }}"
     images: "{{ stack_plan.request.config.images if stack_plan is defined else images_resolved | default(__inputs.known) }}"
     sources: "{{ images_sources_dir if __release_builds else '' }}"
-    waiting: "{{ stack_plan.waiting | default([]) }}"
     registry: "{{ __run.registry if __run.managed_registry else '' }}"
     standby: "{{ hostvars[survey_plan.primary | default(inventory_hostname)].survey_changed_nodes.releases[__stack].standby
       | default(survey_host.releases[__stack].standby) | default({}) }}"

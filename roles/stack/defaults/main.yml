@@ -112,9 +112,6 @@ stack_locked: false
 # Refuse a release that would give a running service another image: for a run that is about something else.
 stack_keep_images: false
 
-# Changes that a service lists in its label monsterstack.swarm.deferred wait until it restarts for another reason.
-stack_defer: true
-
 # Services that may be removed and created again where Swarm cannot update them in place, such as for another mode.
 stack_recreate: []
 

@@ -169,10 +169,6 @@ argument_specs:
         type: bool
         default: false
         description: Whether to reject a release that changes the image of a running service.
-      stack_defer:
-        type: bool
-        default: true
-        description: Whether the changes in a service's label C(monsterstack.swarm.deferred) wait for its next restart.
       stack_recreate:
         type: list
         elements: str

@@ -1,8 +1,6 @@
-"""The bundled stacks pass the audit, and reach a released cluster without restarting a task."""
+"""The bundled stacks pass the audit."""
 
-import functools
 import shutil
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -11,8 +9,6 @@ import yaml
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import audit, cis
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
-    changes,
-    deferred,
     inputs,
     jobs,
 )
@@ -31,7 +27,6 @@ from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_cis impo
 )
 
 PROJECT = Path(__file__).resolve().parents[3]
-RELEASED = "131b621c"
 DIGEST = f"@sha256:{'ab' * 32}"
 
 pytestmark = [
@@ -40,71 +35,25 @@ pytestmark = [
 ]
 
 
-def released(folder, running=None, env=None, pull=False):
+def released(folder):
     """Return a stack's compose file as a release records it, and the images of its jobs."""
     own = yaml.safe_load((folder / "definition.yml").read_text())["stack_definition"]
     folders = [one for one in own.get("config_folders", ()) if "{{" not in one["folder"]]
     profiles = ["grafana"] if "profiles" in own else []
     read = plain_stacks.read(
-        folder, Definition.of({"profiles": profiles, "config_folders": folders}), env or {}
+        folder, Definition.of({"profiles": profiles, "config_folders": folders}), {}
     )
     document, builds = read.read.document, read.read.builds
     assert read.read.findings == []
     modes = {name: one["deploy"].get("mode") for name, one in document["services"].items()}
     before = [name for name, mode in modes.items() if mode == "replicated-job"]
     definition = inputs.definition_of(document, builds, folder.name, str(folder))
-    definition |= {"before": before, "former_images": own.get("former_images")}
-    definition["former_images"] = inputs.former_defaults(
-        Definition.of(definition), (env or {}).values()
-    )
-    current = {"current": {"tag": "1.0", "images": running} if running else None}
-    found = inputs.stack_inputs(
-        folder.name, Definition.of(definition), {}, inputs.Asked(pull=pull), current
-    )
+    definition |= {"before": before}
+    found = inputs.stack_inputs(folder.name, Definition.of(definition), {}, inputs.Asked())
     images = {name: image + DIGEST for name, image in found.images.items()}
     configs = objects.full_names(folder.name, read.read.configs, "key", None, "config")
     text = complete_stack(document, images, configs=configs, as_text=True)
     return jobs.split(stack_client.normalised(shutil.which("docker"), text)[0], before)
-
-
-@pytest.fixture(scope="module")
-def earlier(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("released")
-    git = ["git", "-c", "safe.directory=*", "-C", PROJECT, "archive", RELEASED, "stacks"]
-    packed = subprocess.run(git, capture_output=True, check=False)
-    if packed.returncode:
-        pytest.skip(f"this checkout's history does not reach back to {RELEASED}.")
-    subprocess.run(["tar", "-x", "-C", folder], input=packed.stdout, check=True)
-    return functools.cache(lambda stack: released(folder / "stacks" / stack)[0])
-
-
-def images_of(services):
-    return {name: body["image"] for name, body in services.items()}
-
-
-def test_a_takeover_changes_only_what_swarm_updates_in_place(stack, earlier):
-    old = earlier(stack)
-    images = images_of(old["services"])
-    new, before = released(PROJECT / "stacks" / stack, images)
-    assert images_of(new["services"]) == images
-    assert set(images_of(before).values()) <= set(images.values())
-    running = {name: {"image": image} for name, image in images.items()}
-    with_jobs = new | {"services": new["services"] | before}
-    found = deferred.defer(with_jobs, {"compose": old}, running)
-    deployed = jobs.split(found.document, list(before))[0]
-    assert set(found.waiting) == set(images)
-    changed = {key for keys in changes.changed_settings(old, deployed).values() for key in keys}
-    assert {key.split()[0] for key in changed} <= {"deploy.labels", "deploy.update_config"}
-
-
-def test_a_pull_or_an_inventory_override_selects_the_current_images(stack, earlier):
-    folder, running = PROJECT / "stacks" / stack, images_of(earlier(stack)["services"])
-    named = {
-        k: v for k, v in plain_stacks.values_of(folder, Definition(), {}).items() if "_IMAGE" in k
-    }
-    fresh = released(folder)
-    assert released(folder, running, pull=True) == fresh
-    assert released(folder, running, env=named) == fresh
 
 
 def task(name, body):
@@ -135,7 +84,7 @@ def test_the_audit_passes_and_needs_each_exception(stack):
     services = released(PROJECT / "stacks" / stack)[0]["services"]
     worker = facts(*(task(f"{stack}_{name}", body) for name, body in services.items()))
     specs = [
-        {"Name": f"{stack}_{name}", "Labels": body["deploy"]["labels"]}
+        {"Name": f"{stack}_{name}", "Labels": body["deploy"].get("labels", {})}
         for name, body in services.items()
     ]
 

@@ -8,9 +8,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import s
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import passwords
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     changes,
-    deferred,
     deployable,
     spec_diff,
+    task_spec,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
@@ -117,19 +117,7 @@ def test_the_files_own_sysctl_wins(tmp_path, own):
 def test_changing_only_a_database_setting_restarts_no_task(tmp_path, setting):
     before, after = read(tmp_path).document, read(tmp_path, **setting).document
     assert changes.changed_settings(before, after)[databases.PROXY]
-    assert all(deferred.keeps_tasks(before, after, name) for name in after["services"])
-
-
-def test_a_setting_is_not_deferred_with_the_update_of_an_earlier_proxy(tmp_path):
-    old, new = read(tmp_path).document, read(tmp_path, connections=5).document
-    proxy = old["services"][databases.PROXY]
-    del proxy["deploy"]["labels"]
-    proxy["environment"] = {"CONFIG": "earlier"}
-    assert deferred.defer(read(tmp_path).document, {"compose": old}, old["services"]).waiting
-    kept = deferred.defer(new, {"compose": old}, old["services"]).document["services"]
-    assert kept[databases.PROXY]["environment"] == {"CONFIG": "earlier"}
-    labels = kept[databases.PROXY]["deploy"]["labels"]
-    assert labels[f"{databases.SETTINGS_LABEL}.main.connections"] == "5"
+    assert all(task_spec.keeps_tasks(before, after, name) for name in after["services"])
 
 
 @pytest.mark.parametrize(

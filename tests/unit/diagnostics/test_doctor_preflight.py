@@ -193,8 +193,7 @@ def test_the_doctor_prints_the_command_for_each_pending_update(tmp_path):
     report = json.loads((tmp_path / "artifacts/doctor.json").read_text())
     remedies = [one["remedy"] for one in report["findings"] if one["check"] == "stack-updates"]
     assert sorted(remedy.partition("rolling_update.yml ")[2] for remedy in remedies) == [
-        "-e stack=map",
-        "-e stack=postgres",
+        "-e stack=postgres"
     ], done.output
 
 

@@ -15,7 +15,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics imp
     status_page,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes, networks
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deferred, restarts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.exits import (
+    NEVER_ENTRY,
+    NEVER_LABEL,
+)
 from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_doctor import NOW, Cluster
 
 RECORDED = json.loads((Path(__file__).parents[1] / "recorded/service_forms.json").read_text())
@@ -88,7 +91,7 @@ def ran_for_hours(_service, tasks):
 
 @pytest.mark.parametrize(
     "labels",
-    [{deferred.LABEL: restarts.PATH}, {modes.RUNS_ONCE: "true", status.STACK_LABEL: "shop"}],
+    [{NEVER_LABEL: NEVER_ENTRY}, {modes.RUNS_ONCE: "true", status.STACK_LABEL: "shop"}],
     ids=["restart: no", "job"],
 )
 def test_a_long_job_that_completed_has_no_finding(labels):

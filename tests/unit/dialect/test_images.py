@@ -12,15 +12,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect import 
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
-    configs as image_configs,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import waiting
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
     conversion,
-    dialect,
     routes,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose_values import (
@@ -80,14 +75,13 @@ class Manager(Cluster):
         elif "distroless" in path:
             raise EngineError(404, "")
 
-    def plan(self, image, pulls=True, defer=True, **body):
+    def plan(self, image, pulls=True, **body):
         document = read(self.folder, web(image=image, **body), routes=ROUTES).document
         labels = routes.labels_of("shop", ROUTES)
         return self.compare(
             conversion.completed(document, {}, {}, {}, {}, labels),
             pulls=pulls,
             volumes={},
-            defer=defer,
         )
 
 
@@ -166,37 +160,13 @@ def test_the_added_health_check_passes_once_others_can_connect(address, code):
 
 
 @needs_client
-def test_a_running_service_keeps_its_earlier_check_until_its_next_image(manager, monkeypatch):
+def test_a_running_service_gets_a_corrected_check(manager, monkeypatch):
     old = {**dialect_images.listening_check(80), "test": ["CMD", "/bin/sh", "-c", "exit 0"]}
     with monkeypatch.context() as patch:
         patch.setattr(dialect_images, "listening_check", lambda _port: old)
-        patch.setattr(dialect_images.deferrals, "marked", lambda body, _entries: body)
         released = manager.plan("plain:1").compose
     manager.record(released)
-    assert manager.plan("plain:1").compose["services"] == released["services"]
-    assert "loopback" in service(manager.plan("plain:2")).healthcheck.test[-1]
-
-
-@pytest.mark.parametrize(("has_shell", "named"), [(None, ["web"]), (False, [])])
-def test_a_health_check_is_pending_unless_the_image_is_known_to_lack_a_shell(has_shell, named):
-    notes = dialect.Notes(ready_port=80, image=dialect.ImageConfig("a:1", has_shell=has_shell))
-    document = dialect.with_notes({"services": {"web": {"image": "a:1"}}}, {"web": notes})
-    assert image_configs.awaiting_check(document) == named
-
-
-def test_the_health_check_of_version_1_0_is_listed_as_a_pending_update():
-    old = ["CMD", "/bin/sh", "-c", "for table in /proc/net/tcp /proc/net/tcp6; do while read …"]
-    checks = {"old": old, "new": dialect_images.listening_check(80)["test"]}
-    specs = [
-        {
-            "Name": f"shop_{name}",
-            "Labels": {"com.docker.stack.namespace": "shop"},
-            "TaskTemplate": {"ContainerSpec": {"Healthcheck": {"Test": test}}},
-        }
-        for name, test in checks.items()
-    ]
-    running = waiting.service_facts([{"Spec": spec} for spec in specs])["shop"]["services"]
-    assert waiting.services({"services": {"old": {}, "new": {}}}, running) == ["old"]
+    assert "loopback" in service(manager.plan("plain:1")).healthcheck.test[-1]
 
 
 def start_interval(found):
@@ -204,21 +174,20 @@ def start_interval(found):
 
 
 @needs_client
-@pytest.mark.parametrize("defer", [True, False])
 @pytest.mark.parametrize(
     ("image", "body"), [("plain:2", {}), ("plain:1", {"environment": {"A": "1"}})]
 )
-def test_only_new_tasks_are_checked_every_second(manager, image, body, defer):
+def test_only_new_tasks_are_checked_every_second(manager, image, body):
     manager.api = "1.43"
     earlier = manager.plan("plain:1")
     assert start_interval(earlier) is None
     manager.record(earlier.compose)
     manager.api = "1.44"
-    assert manager.plan("plain:1", defer=defer).changes == {}
-    changed = manager.plan(image, defer=defer, **body)
+    assert manager.plan("plain:1").changes == {}
+    changed = manager.plan(image, **body)
     assert start_interval(changed) == "1s"
     manager.record(changed.compose)
-    assert manager.plan(image, defer=defer, **body).changes == {}
+    assert manager.plan(image, **body).changes == {}
     assert start_interval(manager.roll_back(1)) is None
 
 

@@ -5,9 +5,12 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
-from tests.unit.release import test_waiting_updates as releases
+from tests.unit.release import rehearsed_swarm as releases
 
-pytestmark = releases.pytestmark
+pytestmark = [
+    pytest.mark.skipif(not releases.DOCKER, reason="Docker's client is not installed."),
+    pytest.mark.waits,
+]
 S3 = "s3://s3.example.org/backups"
 
 
@@ -26,8 +29,8 @@ def postgres(repository, days, drill_days):
     ],
 )
 def test_a_rollback_keeps_the_backups(earlier, current, expected):
-    swarm = releases.deployed(releases.TODAY, postgres(*earlier, drill_days="1"))
-    swarm.release(releases.TODAY, postgres(*current, drill_days="2"))
+    swarm = releases.deployed(postgres(*earlier, drill_days="1"))
+    swarm.release(postgres(*current, drill_days="2"))
     read = comparison.read(swarm, {"stack": "postgres", "release": 1})
     member = read["redeployable"]["services"]["member"]
     values = [member["environment"][name] for name in ("REPOSITORY", "KEEP_DAYS", "DRILL_DAYS")]

@@ -411,10 +411,10 @@ def test_every_value_of_a_release_survives_json():
     ("asked", "provides"),
     [
         ({}, False),
-        ({"defer": False}, True),
-        ({"defer": False, "dry": True}, True),
-        ({"defer": False, "recorded": 1}, False),
-        ({"defer": False, "databases": {}}, False),
+        ({"is_update": True}, True),
+        ({"is_update": True, "dry": True}, True),
+        ({"is_update": True, "recorded": 1}, False),
+        ({"is_update": True, "databases": {}}, False),
     ],
 )
 def test_only_an_update_creates_the_databases_of_an_unchanged_stack(asked, provides):

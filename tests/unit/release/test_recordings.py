@@ -172,7 +172,6 @@ INPUTS = [
     "serial",
     "pipeline",
     "keep_images",
-    "defer",
     "recreate",
     "force",
     "lint_remarks",

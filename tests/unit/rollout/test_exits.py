@@ -9,14 +9,14 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs import worker_restart
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import workers
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import stored
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import deferred, restarts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import exits
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
 from tests.unit.dialect.test_translation import MAIN, read
 from tests.unit.release.test_outcome import planned
 
 RELEASED = 1030
-SAYS_NO = {deferred.LABEL: restarts.PATH}
+# Stored releases have the label with this spelling.
+SAYS_NO = {"monsterstack.swarm.deferred": "deploy.restart_policy.condition"}
 UNDECLARED = {**SAYS_NO, workers.UNDECLARED: "true"}
 
 

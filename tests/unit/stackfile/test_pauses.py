@@ -8,7 +8,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect import 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import pause_notice
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.isolation import Move
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import waiting
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
     pauses,
@@ -72,16 +71,14 @@ def test_a_service_with_a_volume_stops_first_unless_marked_concurrent(tmp_path, 
 
 
 @needs_client
-def test_a_running_service_with_a_volume_gets_a_healthcheck_on_its_next_image(
-    tmp_path, monkeypatch
-):
+def test_a_running_service_with_a_volume_gets_a_missing_healthcheck(tmp_path, monkeypatch):
     manager = Manager(tmp_path)
     monkeypatch.setattr(commands, "run", manager.command)
     with monkeypatch.context() as patch:
         patch.setattr(dialect_images, "_add_check", lambda *_args: None)
         released = manager.plan("data:1").compose
     manager.record(released)
-    assert manager.plan("data:1").compose["services"] == released["services"]
+    assert manager.plan("data:1").compose["services"]["web"]["healthcheck"]
     update = manager.plan("data:2")
     assert "healthcheck" in update.compose["services"]["web"]
     assert any(pauses.CONCURRENT in line for line in update.plan_lines)
@@ -104,7 +101,6 @@ def test_only_the_requests_of_a_pausing_service_wait():
     body = document["services"][RELAY]
     sections = body["environment"]["CONFIG"].split("listen ")[1:]
     assert [one.partition("-")[0] for one in sections if "retries 30" in one] == ["shop_web"]
-    assert not waiting.is_old_relay(relay.labels_of(body), body["environment"], body["command"])
 
 
 def test_an_earlier_relay_is_replaced_before_the_next_pause_and_not_in_a_takeover():

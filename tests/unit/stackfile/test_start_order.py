@@ -341,7 +341,7 @@ class Cluster:
 
     def roll_back(self, number):
         recorded = deployable.redeployable(self.records[number - 1]["compose"])
-        found = self.compare(recorded, restores=True, defer=False)
+        found = self.compare(recorded, restores=True)
         self.record(found.compose)
         return found
 
@@ -399,7 +399,6 @@ def test_a_takeover_runs_no_job_and_changes_no_long_running_service():
     cluster.take_over(services)
     found = cluster.release(services)
     assert (found.order, found.changes) == ("", {"migrate": "removed", "seed": "removed"})
-    assert restarts.PATH in "\n".join(found.plan_lines)
     assert cluster.release(services).order is None
     later = cluster.release(tagged(services, 2))
     assert compose.parse(later.compose).services["worker"].restart.condition == "on-failure"
