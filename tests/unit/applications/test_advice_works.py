@@ -1,11 +1,15 @@
 """Advice leads to a project without errors, and no warning is about something that is gone."""
 
 import re
+import shutil
+import subprocess
 
 import pytest
+import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import on_server
 from tests.unit.applications.test_init_for_servers import CASES, OVERRIDE, WEB, Site, compose
+from tests.unit.dialect.test_compose_cases import INIT, command
 
 
 def read(site):
@@ -42,6 +46,15 @@ def test_init_names_the_settings_that_only_the_user_knows(tmp_path):
         "SESSION_PASSWORD",
         "DATABASE_URL",
     ]
+
+
+def test_an_application_that_opens_its_ignored_env_file_gets_it(tmp_path):
+    folder = shutil.copytree(CASES / "advice-removes-env-file", tmp_path / "shop")
+    subprocess.run(["git", "init", "-q"], cwd=folder, check=True)
+    assert "0 warnings" in command(folder, *INIT, "root@127.0.0.1:2").stdout
+    command(folder, "lint", "--offline", "--render", "artifacts/out.yml", "--render-secrets")
+    web = yaml.safe_load((folder / "artifacts/out.yml").read_text())["services"]["web"]
+    assert [secret["target"] for secret in web["secrets"]] == ["/srv/.env"]
 
 
 def unset(site):

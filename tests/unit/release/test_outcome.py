@@ -343,6 +343,14 @@ def test_a_debug_page_leaves_the_edge_except_in_a_recovery(
     assert "DEBUG" in " ".join(outcome.remarks if is_return else outcome.failure)
 
 
+def test_a_release_that_stays_with_500_prints_the_log():
+    route = judged_route(
+        replace(DEBUG_PAGE, state=State.SERVER_ERROR, status=500, debug_page=None), False, True
+    )
+    outcome = ended(planned(), judged={"routes": [encode(route)]})
+    assert (outcome.verdict, outcome.failure[-1]) == ("converged", "web: a line")
+
+
 def test_a_finished_job_is_not_listed_as_a_running_service():
     outcome = ReleaseOutcome.of(
         planned(), COMPARISON, TaskResults(convergence=JUDGED, early={"migrate": {}})
