@@ -18,6 +18,7 @@ from tests.volume_backup.node import Node
 # The servers do not run as root.
 UNPRIVILEGED = ["unshare", "--map-user=65534"] if os.getuid() == 0 else []
 CONDA = {
+    "sqlite": "sqlite=3.53",
     "postgres": "postgresql=17",
     "mysqld": "mysql-server=9 mysql-client=9",
     "mysqld:8.4": "mysql-server=8.4 mysql-client=8.4",

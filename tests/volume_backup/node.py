@@ -46,11 +46,13 @@ class Node:
         self.volumes: dict[str, dict[str, Any]] = {}
         self.containers: list[dict[str, Any]] = []
         self.services: list[dict[str, Any]] = []
+        self.pids: dict[str, int] = {}
         self.nodes = [platform.node()]
         self.commands: list[dict[str, Any]] = []
         self.environment = {**os.environ, "SWARM_BACKUP_ROOT": str(self.root)}
         (self.root / "etc/swarm-backup/stacks").mkdir(parents=True)
         (self.root / "var/run").mkdir(parents=True)
+        (self.root / "proc").symlink_to("/proc")
         self.configure()
         node = self
 
@@ -96,6 +98,8 @@ class Node:
             case "DELETE", ["volumes", name] if name in self.volumes:
                 shutil.rmtree(self.volumes.pop(name)["Mountpoint"])
                 return b""
+            case "GET", ["containers", name, "json"] if name in self.pids:
+                return {"State": {"Pid": self.pids[name]}}
             case "GET", ["containers", query]:
                 return [
                     one for one in self.containers if "all" in query or one["State"] == "running"

@@ -15,6 +15,7 @@ import pytest
 from roles.volume_backup.files.swarm_backup import sqlite
 from roles.volume_backup.files.swarm_backup.snapshot import Snapshots
 from roles.volume_backup.files.swarm_backup.system import BackupError
+from tests.volume_backup.database_node import programs
 from tests.volume_backup.node import Node
 
 ROWS = 20_000
@@ -263,3 +264,73 @@ def test_without_room_the_files_are_saved_and_the_drill_only_reads(node):
     max(packs, key=os.path.getsize).unlink()
     node.run("drill", code=1)
     assert list(node.volumes) == ["shop_data"]
+
+
+# It commits 100 rows, and keeps its connection, so they stay in the WAL.
+QUIET = """
+import sqlite3, sys
+db = sqlite3.connect(sys.argv[1], isolation_level=None)
+db.executemany("INSERT INTO done VALUES (?)", [(n,) for n in range(100)])
+print(flush=True)
+sys.stdin.read()
+"""
+
+
+@contextlib.contextmanager
+def quiet_site(path, source=None):
+    """Yield the ID of its process, which has the file `source` mounted at `path`."""
+    mount = ["unshare", "-rm", "sh", "-c", 'mount --bind "$0" "$1"; shift; exec "$@"', source, path]
+    command = [*(mount if source else ()), sys.executable, "-c", QUIET, path]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as site:
+        site.stdout.readline()
+        yield site.pid
+
+
+@pytest.mark.extended
+def test_an_included_file_has_the_rows_of_its_wal_after_a_day_without_writes(node):
+    live = create(node.root / "srv/db", "WAL", 1)
+    node.configure(include=[str(live)], exclude=["shop_data"])
+    with quiet_site(live):
+        for file in live.parent.iterdir():
+            os.utime(file, (1, 1))
+        for _night in range(2):
+            node.run("backup")
+    assert_consistent(fetched(node), 100)
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("included", ["srv", "srv/db"])
+def test_a_file_that_is_mounted_alone_has_the_rows_of_the_containers_wal(node, included):
+    live, inside = create(node.root / "srv/db", "WAL", 1), node.root / "app/db.sqlite3"
+    os.utime(live, (1, 1))
+    inside.parent.mkdir()
+    inside.touch()
+    node.configure(include=[str(node.root / included)], exclude=["shop_data"])
+    node.container(str(live), "shop_web", Destination=str(inside))
+    with quiet_site(inside, live) as node.pids["shop_web"]:
+        for _night in range(2):
+            assert "mount its folder" in node.run("backup")
+    last = [one for one in node.snapshots() if one["volume"].endswith(included)][-1]
+    root = Path(node.run("fetch", last["id"], tempfile.mkdtemp(dir=node.root)).strip())
+    assert_consistent(root / "db" if root.is_dir() else root, 100)
+
+
+NEWER = {
+    "JSONB": "CREATE TABLE t AS SELECT jsonb('{\"k\": 1}') d; CREATE INDEX i ON t (d->>'$.k')",
+    "a week": "CREATE TABLE t AS SELECT '2026-01-01' d; CREATE INDEX i ON t (strftime('%G-%V', d))",
+    "a real": "CREATE TABLE t AS SELECT 0.1 + 0.2 d; CREATE INDEX i ON t (cast(d AS text))",
+    "FTS5": "CREATE VIRTUAL TABLE t USING fts5(d, locale=1); INSERT INTO t VALUES ('a')",
+}
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("statements", NEWER.values(), ids=NEWER)
+def test_a_newer_sqlites_file_is_called_damaged_only_if_it_is(tmp_path, statements):
+    path = create(tmp_path / "db", rows=500)
+    subprocess.run([programs("sqlite") / "sqlite3", path, statements], check=True)
+    sqlite.check(path)
+    with path.open("r+b") as file:
+        file.seek(5 * 4096)
+        file.write(bytes(4096))
+    with pytest.raises(BackupError):
+        sqlite.check(path)

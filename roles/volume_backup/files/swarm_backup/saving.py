@@ -6,7 +6,7 @@ import contextlib
 from collections.abc import Sequence
 from pathlib import Path
 
-from . import postgres
+from . import postgres, single_files, sqlite
 from .capacity import CapacityError
 from .databases import POSTGRES, Database
 from .dumps import dumped, prove, running_database
@@ -33,7 +33,8 @@ def save(
     has_dump = bool(earlier and earlier[-1].dump)
     is_remote = volume.shared and not volume.tasks
     since = earlier[-1].time if earlier else 0
-    snapshots = Snapshots(repository, root, command, since, is_remote)
+    mounted_alone = single_files.container_paths(volume.path, root)
+    snapshots = Snapshots(repository, root, command, since, is_remote, mounted_alone)
     outcome = "backed up"
     if dumps and (database := running_database(volume.name, root)):
         outcome += _save_database(snapshots, volume.name, database, has_dump)
@@ -49,7 +50,12 @@ def save(
                 for path, problem in snapshots.problems.items()
             )
         )
-    return outcome + (f"; SQLite databases: {snapshots.databases}" if snapshots.databases else "")
+    outcome += f"; SQLite databases: {snapshots.databases}" if snapshots.databases else ""
+    return outcome + "".join(
+        f". {path} is mounted alone, so a crash of its task loses its WAL: mount its folder"
+        for path in mounted_alone
+        if sqlite.uses_wal(path)
+    )
 
 
 def _save_database(snapshots: Snapshots, volume: str, database: Database, has_dump: bool) -> str:

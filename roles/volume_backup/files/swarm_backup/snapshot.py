@@ -10,11 +10,11 @@ import contextlib
 import copy
 import os
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import sqlite
+from . import single_files, sqlite
 from .capacity import scratch
 from .repository import Repository
 from .system import BackupError, run
@@ -42,8 +42,9 @@ def wrapped(repository: Repository, prefix: Sequence[str]) -> Repository:
 class Snapshots:
     """Runs restic's `command` for the data at `root`. The last snapshot began at `since`.
 
-    With `is_remote`, another node may use the data. `problems` collects the databases that a
-    snapshot has only as plain files.
+    With `is_remote`, another node may use the data. `mounted_alone` is the result of
+    single_files.container_paths. `problems` collects the databases that a snapshot has only as
+    plain files.
     """
 
     repository: Repository
@@ -51,6 +52,7 @@ class Snapshots:
     command: Sequence[str]
     since: int
     is_remote: bool
+    mounted_alone: Mapping[Path, Sequence[Path]] = field(default_factory=dict)
     databases: int = 0
     problems: dict[Path, str] = field(default_factory=dict)
 
@@ -61,6 +63,8 @@ class Snapshots:
         # restic does not even read a database that is unchanged since the last snapshot.
         idle = {}
         for one in found:
+            if one == self.root or one in self.mounted_alone:
+                continue  # restic would not get its journals
             with contextlib.suppress(OSError):
                 if sqlite.last_write(files := sqlite.state(one)) < self.since:
                     idle[one] = files
@@ -86,7 +90,9 @@ class Snapshots:
         copies = {}
         for number, database in enumerate(databases):
             try:
-                if sqlite.copy_of(database, folder / str(number), self.is_remote):
+                source = single_files.with_journals(database, self.mounted_alone.get(database, ()))
+                # SQLite cannot open a path through a container.
+                if sqlite.copy_of(source, folder / str(number), self.is_remote, source == database):
                     copies[database] = folder / str(number)
             except (BackupError, OSError) as error:
                 self.problems[database] = str(error)

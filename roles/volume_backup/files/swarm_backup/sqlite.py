@@ -20,6 +20,15 @@ WAL_FLAG, WRITER_VERSION = slice(18, 19), slice(96, 100)
 SMALLEST_PAGE = 512
 JOURNALS = ("-wal", "-journal")
 SIDE_FILES = (*JOURNALS, "-shm")
+# The errors of a check that needs the application's functions, or the features of a newer SQLite.
+OF_APPLICATION = ("no such ", "unknown function")
+OF_NEWER_VERSION = (
+    "malformed database schema",
+    "malformed JSON",
+    "JSON path error",
+    "unrecognized option",
+    "invalid fts5 file format",
+)
 LOCK_WAIT, COPY_WAIT = 5, 120  # seconds
 
 State = dict[str, tuple[int, int, int, int]]
@@ -85,6 +94,10 @@ def state(database: Path) -> State:
 def last_write(files: State) -> float:
     """Return when one of the files was last written, in seconds since 1970."""
     return max((one[0] for one in files.values()), default=0) / 1e9
+
+
+def uses_wal(database: Path) -> bool:
+    return _header(database)[WAL_FLAG] != b"\1"
 
 
 def _connect(database: Path, mode: str) -> contextlib.closing[sqlite3.Connection]:
@@ -173,7 +186,7 @@ def copy_of(database: Path, copy: Path, is_remote: bool, can_lock: bool = True) 
             owner = database.stat()
             # Without its index, a database in WAL mode is unused, or has an exclusive user.
             is_open = os.path.exists(f"{database}-shm") and not is_remote
-            locks = can_lock and (is_open or _header(database)[WAL_FLAG] == b"\1")
+            locks = can_lock and (is_open or not uses_wal(database))
             if not _copy(database, copy, locks):
                 continue
             settle(copy)
@@ -211,25 +224,29 @@ def settle(database: Path) -> None:
         Path(f"{database}{suffix}").unlink(missing_ok=True)
 
 
+def _first_fault(database: Path, pragma: str) -> str:
+    """Return what a check finds or why it fails, or "" for an intact database."""
+    try:
+        with _connect(database, "rw") as connection:
+            # A constraint may depend on the time, or on the application's functions.
+            connection.execute("PRAGMA ignore_check_constraints = ON")
+            [(result,)] = connection.execute(f"PRAGMA {pragma}(1)").fetchall()
+    except sqlite3.Error as error:
+        return str(error)
+    return "" if result == "ok" else " ".join(result.split())
+
+
 def check(database: Path) -> str:
     """Check the integrity. Return why the check is incomplete, or "". Raises BackupError."""
     writer = int.from_bytes(_header(database)[WRITER_VERSION], "big")
     is_newer = (writer // 10**6, writer // 1000 % 1000) > sqlite3.sqlite_version_info[:2]
-    gap = ""
-    # The quick check omits the indexes, which may need the application's functions or collations.
-    for pragma in ("integrity_check", "quick_check"):
-        try:
-            with _connect(database, "rw") as connection:
-                # A constraint may depend on the time, or on the application's functions.
-                connection.execute("PRAGMA ignore_check_constraints = ON")
-                [(result,)] = connection.execute(f"PRAGMA {pragma}(1)").fetchall()
-        except sqlite3.Error as error:
-            lacks = any(one in str(error) for one in ("no such ", "unknown function"))
-            if not (lacks or (is_newer and "malformed database schema" in str(error))):
-                raise BackupError(str(error)) from error
-            gap = str(error)
-        else:
-            if result != "ok":
-                raise BackupError(" ".join(result.split()))
-            break
-    return gap
+    excuses = (*OF_APPLICATION, *(OF_NEWER_VERSION if is_newer else ()))
+    if not (fault := _first_fault(database, "integrity_check")):
+        return ""
+    # A newer SQLite may compute other values for an index. The quick check omits those values.
+    if not (is_newer or any(text in fault for text in excuses)):
+        raise BackupError(fault)
+    quick_fault = _first_fault(database, "quick_check")
+    if quick_fault and not any(text in quick_fault for text in excuses):
+        raise BackupError(quick_fault)
+    return f"a newer SQLite wrote it: {fault}" if is_newer else fault
