@@ -186,6 +186,12 @@ def host_path(name: str, scratch: Path) -> Path:
     inside = path.is_relative_to(engines) and not re.match(mounts.IN_VOLUME, str(path))
     if inside or engines.is_relative_to(path):
         raise BackupError(f"{path} has Docker's own data, which is never overwritten.")
+    repository = node_program.repository_folder()
+    if repository and (repository.is_relative_to(path) or path.is_relative_to(repository)):
+        raise BackupError(
+            f"{path} has the backups' repository, which is never overwritten. Restore single "
+            "files with 'swarm-backup restic'."
+        )
     if path.exists() and not (path.is_dir() or path.is_file()):
         raise BackupError(f"{path} is a socket or device, which is never overwritten.")
     for _source, point, _kind in mounted():

@@ -12,12 +12,15 @@ import time
 from functools import cache
 from pathlib import Path
 
+import pymongo
+
 from tests.machines.s3 import PROJECT, free_ports
 from tests.volume_backup.node import Node
 
 # The servers do not run as root.
 UNPRIVILEGED = ["unshare", "--map-user=65534"] if os.getuid() == 0 else []
 CONDA = {
+    "mongod": "mongodb=8.0 mongo-tools",
     "sqlite": "sqlite=3.53",
     "postgres": "postgresql=17",
     "mysqld": "mysql-server=9 mysql-client=9",
@@ -25,6 +28,7 @@ CONDA = {
 }
 TARGETS = {
     "postgres": "/var/lib/postgresql",
+    "mongod": "/data/db",
     "mariadbd": "/var/lib/mysql",
     "mysqld": "/var/lib/mysql",
 }
@@ -46,6 +50,11 @@ if [ ! -d /var/lib/mysql/mysql ]; then
 fi
 exec "$1" "${options[@]}" --loose-mysqlx=OFF "${@:2}"
 """
+MONGODB = """
+[[ "$*" == *--dbpath* ]] || set -- "$@" --dbpath=/data/db
+exec "$@" --port="$PGPORT" --nounixsocket
+"""
+SCRIPTS = {"postgres": POSTGRES, "mongod": MONGODB}
 
 
 @cache
@@ -66,6 +75,12 @@ class Container:
         if self.program == "mysqld":  # these hide the host's MariaDB
             for name, own in (("mariadb", "mysql"), ("mariadb-dump", "mysqldump")):
                 (self.home / name).symlink_to(programs(image) / own)
+        if self.program == "mongod":  # each container would have the usual port to itself
+            for name in ("mongodump", "mongoexport", "mongorestore"):
+                (self.home / name).write_text(
+                    f'#!/bin/sh\nexec {programs(image)}/{name} --port={port} "$@"'
+                )
+                (self.home / name).chmod(0o755)
         self.variables = {
             "PATH": f"{self.home}:{programs(image)}:/usr/bin",
             **dict.fromkeys(("HOME", "PGHOST"), str(self.home)),
@@ -74,7 +89,7 @@ class Container:
             **{name: self.mapped(text) for name, text in variables.items()},
         }
         files = {k[:-5]: Path(v).read_text().strip() for k, v in variables.items() if "_FILE" in k}
-        script = POSTGRES if self.program == "postgres" else MYSQL
+        script = SCRIPTS.get(self.program, MYSQL)
         with (self.home / "log").open("w") as log:
             self.process = subprocess.Popen(
                 [*UNPRIVILEGED, *map(self.mapped, ["bash", "-ec", script, "-", *command])],
@@ -107,6 +122,13 @@ class Container:
             time.sleep(0.2)
         assert done.returncode == 0, done.stderr
         return done.stdout.decode().split()
+
+    def mongo(self, user=None, password=None, source="admin"):
+        login = {"username": user, "password": password, "authSource": source} if user else {}
+        port = int(self.variables["PGPORT"])
+        return pymongo.MongoClient(
+            "127.0.0.1", port, directConnection=True, serverSelectionTimeoutMS=120_000, **login
+        )
 
     def stop(self):
         self.process.send_signal(signal.SIGINT if self.program == "postgres" else signal.SIGTERM)
@@ -160,7 +182,7 @@ class DatabaseNode(Node):
         code, listed = self.running[name].process.poll(), self.containers[0]
         variables = [f"{key}={text}" for key, text in self.variables.items()]
         config = {
-            "Cmd": [self.program],
+            "Cmd": [self.program, *self.options],
             "Env": variables,
             "Image": "db",
             "Labels": listed["Labels"],

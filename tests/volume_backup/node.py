@@ -99,7 +99,7 @@ class Node:
                 shutil.rmtree(self.volumes.pop(name)["Mountpoint"])
                 return b""
             case "GET", ["containers", name, "json"] if name in self.pids:
-                return {"State": {"Pid": self.pids[name]}}
+                return {"State": {"Pid": self.pids[name]}, "Image": "sha256:1", "Config": {}}
             case "GET", ["containers", query]:
                 return [
                     one for one in self.containers if "all" in query or one["State"] == "running"

@@ -36,13 +36,44 @@ def service(node, running, source, **more):
     node.services.append({"Spec": spec, "ServiceStatus": {"RunningTasks": running}})
 
 
-def test_a_folder_is_named_until_it_is_included_or_excluded(node):
-    path = str(node.uploads)
+@pytest.mark.parametrize("content", [".ssh", "repository", "docker"])
+def test_a_folder_with_what_no_restore_may_replace_is_named_until_the_user_decides(node, content):
+    path, inner = str(node.uploads), node.uploads / content
     node.container(path)
+    assert named(node) == []
+    inner.mkdir()
+    if content == "repository":
+        node.configure(repository=str(inner))
+    if content == "docker":
+        node.volume("other", Mountpoint=f"{inner}/volumes/other/_data")
     assert named(node) == [path]
     for pattern in (path, f"{path}/", str(node.uploads.parent), f"{node.root}/*"):
         assert named(node, {"include": [pattern]}) == named(node, {"exclude": [pattern]}) == []
     assert named(node, {"include": [path.removesuffix("-shared"), f"{path}/photo"]}) == [path]
+
+
+def test_a_folder_that_a_service_writes_to_is_backed_up_by_default_and_nothing_else(node):
+    folders = {name: node.root / name for name in ("read", "wal", "cache", "home", "home/.ssh")}
+    for folder in folders.values():
+        folder.mkdir()
+        (folder / "file").touch()
+    node.volume("unused", stack="")
+    node.install(exclude=[str(folders["cache"])])
+    node.container(str(folders["read"]), RW=False)
+    node.container(str(folders["wal"]), "postgres_member")
+    never = ("repository", "repository/data", "volumes", "var/run/docker.sock", "proc", ".")
+    for source in (node.uploads, folders["cache"], folders["home"], "/sys", *never):
+        node.container(str(node.root / source))
+    node.run("backup")
+    assert [one["volume"] for one in node.snapshots()] == [str(node.uploads)]
+    assert named(node) == [str(folders["home"]), str(node.root)]
+
+
+def test_an_included_folder_is_saved_without_the_repository_in_it(node):
+    node.install(repository=str(node.uploads / "backups"), include=[str(node.uploads)])
+    node.run("backup")
+    listed = node.run("restic", "ls", "latest")
+    assert ("/photo" in listed, "/backups" in listed) == (True, False)
 
 
 def test_what_is_no_data_is_not_named(node):
@@ -75,27 +106,25 @@ def test_volumes_that_no_backup_takes_are_named(node):
     service(node, 0, "shop_plain")
     service(node, 0, f"{node.root}/elsewhere/")
     names = ["shop_db:/var/lib/mysql", "legacy", "shop_idle", "shop_plugin"]
-    assert named(node) == [*names, f"{node.root}/elsewhere"]
-    assert named(node, {"exclude": names, "include": [f"{node.root}/*"]}) == []
+    assert named(node) == names
+    assert named(node, {"exclude": names}) == []
     assert "legacy" not in named(node, {"include": ["legacy"]})
 
 
-def test_included_paths_are_backed_up_also_while_their_stack_is_stopped(node, tmp_path):
-    file, left, unused = (node.root / name for name in ("srv/app.db", "left", "unused"))
+def test_host_paths_are_backed_up_also_while_their_stack_is_stopped(node, tmp_path):
+    file, unused = node.root / "srv/app.db", node.root / "unused"
     file.write_text("rows")
-    left.mkdir()
     unused.mkdir()
     (node.root / "srv/alias").symlink_to(node.volume("external", stack=""))
-    for source in (node.uploads, file, left, "external", node.root / "srv/alias"):
+    for source in (node.uploads, file, "external", node.root / "srv/alias"):
         node.container(str(source))
-    node.install(include=[f"{node.root}/srv/*", str(unused), f"{node.root}/missing"])
+    node.install(include=[str(unused), f"{node.root}/missing"])
     node.run("remember")
-    del node.containers[:2], node.containers[1:]
+    node.containers.clear()
     node.run("backup")
     snapshots = {one["volume"]: one for one in node.snapshots()}
     stacks = {name: one["stack"] for name, one in snapshots.items()}
     assert stacks == dict.fromkeys(["external", str(file), str(node.uploads)], "shop")
-    assert node.status("backup")["lines"][-1].startswith(f"{left}: left out")
     root = node.run("fetch", snapshots[str(node.uploads)]["id"], str(tmp_path)).strip()
     assert Path(root, "photo").read_text() == "photo"
     assert node.run("drill").count("intact; files: 1") == 2

@@ -219,7 +219,7 @@ def _omission_notices(
     if paths := ", ".join(name for name in names if "/" in name):
         notices.append(
             f"not kept, because an archive takes only named volumes: {paths}. Scheduled backups "
-            "take host folders: see volume_backup_include."
+            "take host folders."
         )
     return notices
 

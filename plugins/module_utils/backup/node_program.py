@@ -57,10 +57,26 @@ def access() -> dict[str, str]:
         return {}
 
 
+def unproven() -> list[dict[str, Any]]:
+    """Return {name, problem, remedy, changed} for each database that was only copied."""
+    try:
+        return list(json.loads((STATE / "unproven.json").read_text("utf-8")))
+    except (OSError, ValueError):
+        return []
+
+
 def running_timers() -> list[str]:
     """The jobs whose timers run."""
     states = commands.run(["systemctl", "is-active", *(unit(job, "timer") for job in JOBS)])[1]
     return [job for job, state in zip(JOBS, states.split()) if state == "active"]
+
+
+def repository_folder() -> Path | None:
+    """Return the repository's folder, if it is one on this node."""
+    if not CONFIG.exists():
+        return None
+    location = Path(json.loads(CONFIG.read_text("utf-8"))["repository"].removeprefix("local:"))
+    return location.resolve() if location.is_absolute() else None
 
 
 def state_file(folder: str, name: str) -> Path:
@@ -85,4 +101,9 @@ def look() -> dict[str, Any] | None:
     except OSError:
         return None
     jobs = {job: status(job) for job in JOBS}
-    return {"jobs": jobs, "timers": running_timers(), "left_out": left_out()}
+    return {
+        "jobs": jobs,
+        "timers": running_timers(),
+        "left_out": left_out(),
+        "unproven": unproven(),
+    }

@@ -46,6 +46,14 @@ def check_gaps(gaps: Mapping[str, Sequence[Api] | None]) -> list[Finding]:
     return findings
 
 
+def _unproven(host: str, doubt: Api) -> Finding:
+    """A copy of files at rest shows one moment, from which a database recovers."""
+    problem = f"the backup of {doubt['name']} is unproven: {doubt['problem']}"
+    return Finding(
+        Level.WARNING if doubt["changed"] else Level.NOTICE, host, problem, doubt["remedy"]
+    )
+
+
 def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
     """Check each host's backups by its own clock, from the results of host_info."""
     findings: list[Finding] = []
@@ -63,6 +71,7 @@ def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
             findings += [
                 error(name, f"the last {job} failed: {failure}", remedy) for failure in failures
             ]
+        findings += [_unproven(name, doubt) for doubt in info["backups"].get("unproven", ())]
         backup = jobs["backup"]
         good = backup.get("succeeded")
         age = now - (good or backup.get("configured", now))
@@ -157,7 +166,8 @@ def snapshot_lines(repository: Api) -> list[str]:
             snapshot["id"][:8],
             shown_time(snapshot["time"]),
             snapshot["stack"],
-            snapshot["volume"] + (" (dump)" if snapshot.get("dump") else ""),
+            snapshot["volume"]
+            + "".join(f" ({key})" for key in ("dump", "unproven") if snapshot.get(key)),
             snapshot["host"],
             cluster_name(snapshot.get("cluster", ""), repository.get("cluster") or "unknown"),
         )

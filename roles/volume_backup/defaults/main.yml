@@ -24,7 +24,7 @@ volume_backup_keep: {last: 3, daily: 7, weekly: 4, monthly: 6}
 # Days after which all snapshots of a deleted volume or a removed node expire. Empty: as far back as
 # volume_backup_keep reaches, and at least 30.
 volume_backup_keep_removed_days: ""
-# Host folders and files that are backed up too, by their full paths, and volumes of no stack; * matches any text.
+# What is backed up although no stack writes to it: host paths in full, and volumes of no stack; * matches any text.
 volume_backup_include: []
 # What is neither backed up nor reported as left out: volumes by their names in Docker, host paths, and anonymous
 # volumes as SERVICE:PATH; * matches any text.

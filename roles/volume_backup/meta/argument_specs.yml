@@ -70,7 +70,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Host folders and files that are backed up too, by their full paths, and volumes of no stack. V(*) matches any text.
+        description: What is backed up although no stack writes to it, as host paths in full and volumes of no stack. V(*) matches any text.
       volume_backup_exclude:
         type: list
         elements: str

@@ -2,28 +2,42 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import platform
 import time
 from collections.abc import Sequence
+from dataclasses import asdict
 from pathlib import Path
 from urllib.parse import quote
 
-from . import outside_volumes
+from . import order, outside_volumes
 from .engine import docker
 from .hooks import finish, hooked, stack_settings
 from .left_out import left_out
 from .lineage import lineage_tags
-from .places import is_data, is_kernels, readable
+from .places import (
+    LOOK_SECONDS,
+    Place,
+    is_data,
+    is_kernels,
+    look_at,
+    obstacle,
+    readable,
+    repository_folders,
+)
 from .repository import ABSENT, SHARED_HOST, TAG, Repository, Snapshot, newest_of
-from .saving import save
-from .system import LOCK_SECONDS, STATE, BackupError, load, write
+from .saving import Source, save
+from .snapshot import pattern
+from .system import LOCK_SECONDS, STATE, BackupError, Json, load, write
+from .unproven import UNPROVEN, Unproven, at_risk, databases_below
 from .volumes import (
     SELF_BACKED_VOLUMES,
     Volume,
     find_folders,
     find_volumes,
     is_path,
+    is_within,
     matches,
     plain_name,
     remember,
@@ -94,68 +108,161 @@ def report_absent(repository: Repository, snapshots: Sequence[Snapshot], here: s
     fresh.replace(file)
 
 
+class Run:
+    """One run of the job on this node. A failure of one volume does not stop the others."""
+
+    def __init__(self, repository: Repository, lines: list[str], errors: list[str]) -> None:
+        self.repository, self.config = repository, repository.config
+        self.lines, self.errors = lines, errors
+        self.node, self.began = platform.node(), int(time.time())
+        self.listed = docker("GET", "/volumes")["Volumes"] or ()
+        self.volumes = self._volumes()
+        self.snapshots, self.turns = repository.snapshots(), Turns(repository, self.began)
+        self.folders = {one.volume for one in self.snapshots if is_path(one.volume)}
+        # The retention goes by path, so a folder's second name would cost the first its snapshots.
+        self.saved: set[str] = set()
+        self.contents: dict[str, dict[Path, str]] = {}
+        self.doubts: list[Unproven] = []
+
+    def _volumes(self) -> list[Volume]:
+        containers = docker("GET", "/containers/json?all=true")
+        known, seen = remember(containers), load(STATE / "used.json")
+        include = self.config.get("include", ())
+        volumes = find_volumes(self.listed, containers, seen, self.began, known, include)
+        volumes += find_folders(uses_of(containers), include, known, seen, self.began)
+        write(STATE / "used.json", json.dumps({one.name: one.used for one in volumes}))
+        return volumes
+
+    def in_order(self) -> tuple[list[Volume], list[Volume]]:
+        """Return the volumes to back up: those with a database, and the others."""
+        excluded = [*self.config["exclude"], *SELF_BACKED_VOLUMES]
+        wanted = [one for one in self.volumes if not matches(one.name, excluded)]
+        # A shared volume's folder counts as saved, also if another node takes it.
+        self.saved |= {one.path for one in wanted if one.shared and not is_path(one.name)}
+        databases = [one for one in wanted if self._has_database(one)]
+        return databases, [one for one in wanted if one not in databases]
+
+    def _has_database(self, volume: Volume) -> bool:
+        if volume.shared and not volume.tasks:
+            return False
+        # The volume's turn reports what is wrong with it.
+        with contextlib.suppress(BackupError, OSError):
+            place = look_at(volume.path, min(LOOK_SECONDS, self.config["connect_timeout"]))
+            if place and not self._reason_to_skip(volume, place):
+                self._databases(volume, place)
+        has_hook = any(hook.get("before") for hook in _hooks_of(volume))
+        return has_hook or bool(self.contents.get(volume.name))
+
+    def _databases(self, volume: Volume, place: Place) -> dict[Path, str]:
+        """Return a volume's databases, except those in a folder that has snapshots of its own."""
+        if volume.name not in self.contents:
+            inner = [Path(one.path) for one in self.volumes if one.path != volume.path]
+            skipped = [path for path in inner if str(path) != place.path]
+            self.contents[volume.name] = databases_below(Path(place.path), skipped)
+        return self.contents[volume.name]
+
+    def _reason_to_skip(self, volume: Volume, place: Place) -> str:
+        is_folder = is_path(volume.name)
+        is_no_data = is_folder and not is_data(place, self.listed, self.config)
+        if is_no_data or is_kernels(volume, place):
+            return "a system path, a socket, a device or the repository is no data"
+        content = obstacle(volume.name, place, self.listed, self.config) if is_folder else ""
+        return content and f"it has {content}"
+
+    def take(self, volume: Volume, *tags: str) -> None:
+        """Take a volume's snapshot, if it is this node's to take."""
+        if is_path(volume.name) and volume.name in self.saved:
+            return
+        try:
+            if not volume.shared or self._has_turn(volume):
+                self._take(volume, tags)
+        except (BackupError, OSError) as error:
+            self.errors.append(f"{volume.name}: {error}")
+
+    def _has_turn(self, volume: Volume) -> bool:
+        services = [one["service"] for one in _hooks_of(volume) if one.get("before")]
+        tasks = [one.rsplit(".", 2) for one in volume.tasks]
+        slots = [one[1] for one in tasks if one[0] in services or not services]
+        if services and not slots:
+            return False  # without its `before` command the copy may be inconsistent
+        if "1" in slots:
+            return True
+        self.snapshots = self.turns.wait(volume)
+        return not self.turns.taken(volume, self.snapshots)
+
+    def _take(self, volume: Volume, more_tags: Sequence[str]) -> None:
+        host = SHARED_HOST if volume.shared else self.node
+        if superseded(volume, self.snapshots, host, self.volumes):
+            self.lines.append(f"{volume.name}: skipped, another copy was used later")
+            return
+        if not (place := readable(volume, self.config["connect_timeout"])):
+            self.folders.discard(volume.name)
+            return
+        if reason := self._reason_to_skip(volume, place):
+            self.lines.append(f"{volume.name}: skipped, {reason}")
+            return
+        earlier = [one for one in self.snapshots if (one.host, one.volume) == (host, volume.name)]
+        used = max([volume.used, *(one.used for one in earlier if volume.shared)])
+        if is_path(volume.name) and ((place.empty and not used) or place.path in self.saved):
+            return
+        self.saved.add(place.path)
+        tags = f"{TAG},stack={volume.stack},volume={quote(volume.name)},node={self.node}"
+        tags = ",".join([f"{tags},used={used}{lineage_tags(volume, place)}", *more_tags])
+        command = ["backup", "--quiet", "--host", host, "--tag", tags, place.path]
+        repositories = [
+            one for one in repository_folders(self.config) if is_within(one, place.path)
+        ]
+        command += [f"--exclude={pattern(one)}" for one in repositories]
+        hooks = _hooks_of(volume)
+        dumps = not any(one.get("before") for one in hooks)
+        copied = at_risk(self._databases(volume, place)) if _runs_without_hook(volume) else {}
+        source = Source(volume, Path(place.path), dumps, copied)
+        with hooked(hooks, self.config):
+            outcome = save(self.repository, source, command, earlier, self.doubts)
+        self.lines.append(f"{volume.name}: {outcome}")
+
+    def wait_for_other_nodes(self, stack: str) -> None:
+        """Wait until a stack's databases on other nodes have their snapshots."""
+        since, age = self.began - self.config["skew"], self.config["max_age"]
+        if not order.patience(self.snapshots, stack, self.node, since, age):
+            return
+        if not order.wait_for_databases(self.repository, stack, self.node, self.began):
+            self.lines.append(
+                f"{stack}: its database on another node has no new snapshot yet, so a later one "
+                "may name files that this backup lacks"
+            )
+
+
+def _hooks_of(volume: Volume) -> list[Json]:
+    name = plain_name(volume.name)
+    return [hook for hook in stack_settings() if plain_name(hook["name"]) == name]
+
+
+def _runs_without_hook(volume: Volume) -> bool:
+    """Whether a task uses the volume whose service has no `before` command, for any volume."""
+    prepared = {hook["service"] for hook in stack_settings() if hook.get("before")}
+    services = {task.rsplit(".", 2)[0] for task in volume.tasks}
+    return bool(services) and not services & prepared
+
+
 def backup(repository: Repository, lines: list[str], errors: list[str]) -> None:
-    """One snapshot for each volume. A failure of one does not stop the others."""
-    config, node, began = repository.config, platform.node(), int(time.time())
+    """Take one snapshot of each volume, with the databases first."""
     try:
-        finish(config)
+        finish(repository.config)
     except BackupError as error:
         errors.append(str(error))
-    listed = docker("GET", "/volumes")["Volumes"] or ()
-    containers = docker("GET", "/containers/json?all=true")
-    known, seen = remember(containers), load(STATE / "used.json")
-    include = config.get("include", ())
-    volumes = find_volumes(listed, containers, seen, began, known, include)
-    volumes += find_folders(uses_of(containers), include, known, seen, began)
-    write(STATE / "used.json", json.dumps({one.name: one.used for one in volumes}))
-    snapshots, turns = repository.snapshots(), Turns(repository, began)
-    folders = {one.volume for one in snapshots if is_path(one.volume)}
-    # The retention goes by path, so a folder's second name would cost the first its snapshots.
-    saved: set[str] = set()
-    for volume in volumes:
-        name = plain_name(volume.name)
-        hooks = [one for one in stack_settings() if plain_name(one["name"]) == name]
-        host = SHARED_HOST if volume.shared else node
-        if matches(name, [*config["exclude"], *SELF_BACKED_VOLUMES]) or (
-            is_path(name) and name in saved
-        ):
-            continue
-        if volume.shared and not is_path(name):
-            saved.add(volume.path)  # also if another node takes it
-        try:
-            used = volume.used
-            if volume.shared:
-                services = [one["service"] for one in hooks if one.get("before")]
-                tasks = [one.rsplit(".", 2) for one in volume.tasks]
-                slots = [one[1] for one in tasks if one[0] in services or not services]
-                if services and not slots:
-                    continue  # without its `before` command the copy may be inconsistent
-                if "1" not in slots and turns.taken(volume, snapshots := turns.wait(volume)):
-                    continue
-                used = max([used, *(one.used for one in shared_snapshots(volume, snapshots))])
-            if superseded(volume, snapshots, host, volumes):
-                lines.append(f"{volume.name}: skipped, another copy was used later")
-                continue
-            if not (place := readable(volume, config["connect_timeout"])):
-                folders.discard(name)
-                continue
-            if is_kernels(volume, place) or (is_path(name) and not is_data(place, listed)):
-                lines.append(f"{volume.name}: skipped, a system path, socket or device is no data")
-                continue
-            if is_path(name) and ((place.empty and not used) or place.path in saved):
-                continue
-            saved.add(place.path)
-            tags = f"{TAG},stack={volume.stack},volume={quote(volume.name)},node={node},used={used}"
-            tags += lineage_tags(volume, place)
-            command = ["backup", "--quiet", "--host", host, "--tag", tags, place.path]
-            earlier = [s for s in snapshots if (s.host, s.volume) == (host, volume.name)]
-            dumps = not any(one.get("before") for one in hooks)
-            with hooked(hooks, config):
-                outcome = save(repository, volume, Path(place.path), command, earlier, dumps)
-            lines.append(f"{volume.name}: {outcome}")
-        except (BackupError, OSError) as error:
-            errors.append(f"{volume.name}: {error}")
-    outside = outside_volumes.back_up(repository, listed, lines, errors)
-    report_absent(repository, snapshots, folders | outside | {one["Name"] for one in listed})
-    gaps = left_out(config, seconds=120)
+    run = Run(repository, lines, errors)
+    databases, others = run.in_order()
+    for volume in databases:
+        run.take(volume, f"{order.BEGAN}={run.began}")
+    outside = outside_volumes.back_up(repository, run.listed, lines, errors)
+    for stack in sorted({volume.stack for volume in others if volume.tasks}):
+        run.wait_for_other_nodes(stack)
+    for volume in others:
+        run.take(volume)
+    write(UNPROVEN, json.dumps([asdict(one) for one in run.doubts]))
+    lines += [f"{one.name}: unproven: {one.problem}. {one.remedy}" for one in run.doubts]
+    present = run.folders | outside | {one["Name"] for one in run.listed}
+    report_absent(repository, run.snapshots, present)
+    gaps = left_out(repository.config, seconds=120)
     lines += [f"{one.name}: left out: {one.problem}. {one.remedy}" for one in gaps]

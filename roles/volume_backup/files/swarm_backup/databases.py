@@ -1,4 +1,4 @@
-"""Recognize the containers of stock PostgreSQL, MariaDB and MySQL images."""
+"""Recognize the containers of stock PostgreSQL, MariaDB, MySQL and MongoDB images."""
 
 from __future__ import annotations
 
@@ -12,11 +12,15 @@ from .engine import SERVICE, docker, output_of
 from .system import Json
 from .volumes import is_within, normal, plain_name
 
-POSTGRES = "postgres"
-PROGRAMS = (POSTGRES, "mariadbd", "mysqld")
+POSTGRES, MONGODB = "postgres", "mongod"
+PROGRAMS = (POSTGRES, "mariadbd", "mysqld", MONGODB)
 # The variables that shape a new data directory. None is a secret.
 SHAPING = re.compile("PGDATA|POSTGRES_INITDB_ARGS|LANG|LC_[A-Z]+|TZ")
 BLOCK = 2**16
+
+
+class NoDumpError(Exception):
+    """The running server has said that it is of a kind which a load cannot restore."""
 
 
 @dataclass(frozen=True)
@@ -45,6 +49,7 @@ class Database:
     container: str
     running: bool
     environment: Mapping[str, str] = field(repr=False)
+    command: str = field(default="", repr=False)
 
     def setting(self, *names: str) -> str:
         """Return the first of these variables that is set, itself or as NAME_FILE."""
@@ -109,9 +114,9 @@ def recognize(container: Json, image: Json, volume: str) -> Database | None:
     if not re.search(starts, command):
         return None  # a client or a job with the server's image
     variables = dict(one.partition("=")[::2] for one in config.get("Env") or ())
-    moved = re.search(r"--datadir[= ](\S+)", command)
-    of_mysql = moved[1] if moved else "/var/lib/mysql"
-    data = normal(variables.get("PGDATA", "") if program == POSTGRES else of_mysql)
+    moved = re.search(r"--(?:datadir|dbpath)[= ](\S+)", command)
+    usual = {POSTGRES: variables.get("PGDATA", ""), MONGODB: "/data/db"}
+    data = normal(moved[1] if moved else usual.get(program, "/var/lib/mysql"))
     above = [one for one in container["Mounts"] if is_within(data, normal(one["Destination"]))]
     mount = max(above, key=lambda one: len(one["Destination"]), default=None)
     if not mount or _name(mount) != plain_name(volume) or not mount["RW"]:
@@ -125,7 +130,7 @@ def recognize(container: Json, image: Json, volume: str) -> Database | None:
         data,
         {name: value for name, value in variables.items() if SHAPING.fullmatch(name)},
     )
-    return Database(server, container["Id"], container["State"]["Running"], variables)
+    return Database(server, container["Id"], container["State"]["Running"], variables, command)
 
 
 def databases_in(volume: str) -> list[Database]:

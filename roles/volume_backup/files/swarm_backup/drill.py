@@ -51,7 +51,9 @@ def try_restore(repository: Repository, snapshot: Snapshot) -> str:
             root = restore(repository, snapshot, folder, trial=True)
         files = sum(len(names) for _folder, _inner, names in os.walk(root)) + root.is_file()
         proof = "its dump loads" if snapshot.dump else f"files: {files}"
-        return "; ".join(["is intact", proof, *check_databases(root)])
+        doubts = [f"unproven: no server has opened it ({snapshot.unproven})"]
+        results = [proof, *check_databases(root), *(doubts if snapshot.unproven else ())]
+        return "; ".join(["is intact", *results])
 
 
 def examine(repository: Repository, snapshot: Snapshot) -> str:

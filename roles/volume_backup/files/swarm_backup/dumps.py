@@ -14,9 +14,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from . import mysql, postgres, sqlite
+from . import mysql, sqlite
 from .capacity import CapacityError, need_space, reserve, scratch, watched
-from .databases import POSTGRES, Database, Server, databases_in
+from .databases import Database, Server, databases_in
+from .dialects import dialect_of
 from .engine import docker, stream
 from .loader import Loader, Manifest, remove_loader
 from .repository import DUMP_VOLUME, SPARE_BYTES, Repository, Snapshot
@@ -24,7 +25,7 @@ from .snapshot import COPIES_VOLUME, pattern
 from .system import LOCK_SECONDS, STATE, BackupError, load, run, write
 
 TRIAL_VOLUME = "swarm-backup-trial"
-SQL, MANIFEST, KEPT = "dump.sql", "manifest.json", "files"
+MANIFEST, KEPT = "manifest.json", "files"
 SERVERS = STATE / "servers.json"  # a stopped service has no container that would describe it
 LOADED = STATE / "loaded.json"  # by volume, the fingerprint of the last dump that has loaded
 
@@ -43,9 +44,9 @@ class Dump:
 
     def fingerprint(self) -> str:
         """Return a hash of the schema, the server's version and the options of a load."""
-        dialect = postgres if self.manifest.server.program == POSTGRES else mysql
+        dialect = dialect_of(self.manifest.server)
         digest = hashlib.sha256(json.dumps(self.manifest.options).encode())
-        for line in dialect.schema(self.folder / SQL):
+        for line in dialect.schema(self.folder / dialect.FILE):
             digest.update(line)
         return digest.hexdigest()
 
@@ -53,9 +54,8 @@ class Dump:
 def running_database(volume: str, root: Path) -> Database | None:
     """Return the running database in a volume, if a dump can replace its files."""
     for one in databases_in(volume):
-        dialect = postgres if one.server.program == POSTGRES else mysql
         data = one.server.folder(root)
-        if one.running and data.resolve() == data and dialect.is_dumpable(data):
+        if one.running and data.resolve() == data and dialect_of(one.server).is_dumpable(data):
             return one
     return None
 
@@ -78,15 +78,15 @@ def _copy(entries: Sequence[Path], folder: Path) -> None:
 
 @contextlib.contextmanager
 def dumped(database: Database, root: Path, seconds: float) -> Iterator[Dump]:
-    """Yield the dump once it is complete. Raises BackupError, OSError."""
-    dialect = postgres if database.server.program == POSTGRES else mysql
+    """Yield the dump once it is complete. Raises BackupError, NoDumpError, OSError."""
+    dialect = dialect_of(database.server)
     data = database.server.folder(root)
     _remember(database.server)
     recipe = dialect.recipe(database, data)
     discard()
     with scratch(DUMP_VOLUME) as folder:
         tail = b""
-        with (folder / SQL).open("wb") as file:
+        with (folder / dialect.FILE).open("wb") as file:
             try:
                 for piece in stream(database.container, recipe.command, recipe.login, seconds):
                     need_space(len(piece), folder)  # a full disk would stop the database
@@ -102,7 +102,7 @@ def dumped(database: Database, root: Path, seconds: float) -> Iterator[Dump]:
         (folder / KEPT).mkdir()
         kept = [one for one in data.iterdir() if dialect.is_kept(one)]
         _copy([one for one in kept if one.name not in recipe.renewed], folder / KEPT)
-        logs = ("--exclude=pg_wal", "--exclude=*bin*.[0-9]*")
+        logs = ("--exclude=pg_wal", "--exclude=*bin*.[0-9]*", "--exclude=WiredTiger*[lL]og.*")
         size = int(run(["du", "-sB1", *logs, str(data)], None)[1].partition("\t")[0] or 0)
         manifest = Manifest(database.server, recipe.options, recipe.accounts, size)
         write(folder / MANIFEST, json.dumps(asdict(manifest)))
@@ -127,7 +127,7 @@ def prove(dump: Dump, volume: str, root: Path, seconds: float) -> bool:
             os.chown(made, status.st_uid, status.st_gid)
             made.chmod(status.st_mode)
         with watched(folder):
-            Loader(server, folder / "root", seconds, True).load(dump.manifest, dump.folder / SQL)
+            Loader(server, folder / "root", seconds, True).load(dump.manifest, dump.folder)
     write(LOADED, json.dumps({**load(LOADED), volume: fingerprint}))
     return True
 
@@ -158,7 +158,7 @@ def restore(repository: Repository, snapshot: Snapshot, folder: Path, trial: boo
         raise BackupError(f"{server.data} is a symbolic link in this snapshot.")
     need_space(manifest.size, folder, reserve(folder) if trial else SPARE_BYTES)
     loader = Loader(server, root, repository.config["hook_timeout"], trial, passwords)
-    loader.load(manifest, saved / SQL)
+    loader.load(manifest, saved)
     # Another image may run the server under another user ID.
     owner = data.stat()
     for entry in (saved / KEPT).rglob("*"):

@@ -97,7 +97,7 @@ def stream(
     if state.get("Running") or state.get("ExitCode") != 0:
         # MariaDB's client prints the failed statement, with its data, before the error.
         lines = errors.decode(errors="replace").strip().splitlines()
-        named = [line for line in lines if re.match(r"(\S+ )?(error|ERROR)", line)] or lines
+        named = [line for line in lines if re.match(r"(\S+\s)?(error|ERROR|Failed)", line)] or lines
         raise BackupError(f"{' '.join(named[-2:])[:400]} (exit code {state.get('ExitCode')})")
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from .engine import STACK, docker
 from .hooks import stack_settings
-from .places import LOOK_SECONDS, is_data, is_empty, look_at
+from .places import LOOK_SECONDS, is_data, is_empty, look_at, obstacle
 from .system import BackupError, Json, load
 from .volumes import (
     ANONYMOUS,
@@ -78,12 +78,13 @@ def left_out(config: Json, seconds: float = LOOK_SECONDS) -> list[LeftOut]:
     choose = "Add it to volume_backup_include or volume_backup_exclude, and run site.yml."
     ignore = "Otherwise add it to volume_backup_exclude, and run site.yml."
 
-    def holds_data(path: str) -> bool:
+    def obstacle_in(path: str) -> str:
         try:
             place = look_at(path, LOOK_SECONDS)
         except BackupError:
-            return True
-        return not place or is_data(place, listed)
+            return ""  # the backup fails for this path
+        is_wanted = place and is_data(place, listed, config)
+        return obstacle(path, place, listed, config) if place and is_wanted else ""
 
     found = []
     for use in (*uses_of(containers), *idle):
@@ -106,9 +107,9 @@ def left_out(config: Json, seconds: float = LOOK_SECONDS) -> list[LeftOut]:
             found.append(LeftOut(name, problem, f"Keep a task running that mounts it. {ignore}"))
         elif name in covered or matches(name, include):
             continue
-        elif is_path(name) and holds_data(name):
-            problem = f"{use.service} writes to this host path, and it is in no backup"
-            found.append(LeftOut(name, problem, choose))
+        elif is_path(name) and (content := obstacle_in(name)):
+            problem = f"{use.service} writes to this host folder, which also has {content}"
+            found.append(LeftOut(name, problem, f"Mount only the folders with data. {ignore}"))
         elif not (is_path(name) or use.stack):
             problem = f"{use.service} belongs to no stack, so this volume is in no backup"
             found.append(LeftOut(name, problem, choose))

@@ -12,9 +12,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import mysql, postgres
+from . import mongodb, mysql, postgres
 from .capacity import CapacityError, container_limits
-from .databases import POSTGRES, Server
+from .databases import MONGODB, POSTGRES, Server
+from .dialects import dialect_of
 from .engine import docker, output_of
 from .system import BackupError
 
@@ -51,11 +52,12 @@ class Loader:
     trial: bool
     passwords: Sequence[str] = field(default=(), repr=False)
 
-    def load(self, manifest: Manifest, dump: Path) -> None:
-        """Let the image create a server, load the dump, and shut the server down.
+    def load(self, manifest: Manifest, folder: Path) -> None:
+        """Let the image create a server, load the dump in `folder`, and stop the server.
 
         Raises BackupError, which is a CapacityError if the node's memory is the cause.
         """
+        dump = folder / dialect_of(manifest.server).FILE
         pipe = dump.with_suffix(".pipe")
         os.mkfifo(pipe)
         try:
@@ -75,7 +77,7 @@ class Loader:
 
     def _load(self, manifest: Manifest, dump: Path, pipe: Path) -> None:
         server = self.server
-        dialect = postgres if server.program == POSTGRES else mysql
+        dialect = dialect_of(server)
         own = dialect.start_variables(server, secrets.token_hex(16))
         variables = {**server.environment, **manifest.accounts, **own}
         options = [*manifest.options, *dialect.start_options(server)]
@@ -85,6 +87,8 @@ class Loader:
         upgrade: list[str] = []
         if server.program == POSTGRES:
             script = postgres.script(dump, manifest.accounts)
+        elif server.program == MONGODB:
+            script = mongodb.script(dump)
         else:
             version = output_of(LOADER, mysql.VERSION, login)
             script = mysql.script(dump, version, self.passwords)
@@ -104,7 +108,7 @@ class Loader:
         if not image:
             raise BackupError(f"this node lacks {server.images[-1]}. Start the service once.")
         remove_loader()
-        least = (postgres if server.program == POSTGRES else mysql).least_memory(server)
+        least = dialect_of(server).least_memory(server)
         body = {
             "Image": image,
             "Cmd": [server.program, *options],
@@ -179,5 +183,5 @@ def _state(key: str) -> int:
 
 
 def _last_words() -> str:
-    log = docker("GET", f"/containers/{LOADER}/logs?stderr=true&tail=5") or b""
-    return " ".join(re.sub(rb"(?s)\x02\0\0\0.{4}", b"", log).decode(errors="replace").split())
+    log = docker("GET", f"/containers/{LOADER}/logs?stdout=true&stderr=true&tail=5") or b""
+    return " ".join(re.sub(rb"(?s)[\x01\x02]\0\0\0.{4}", b"", log).decode(errors="replace").split())

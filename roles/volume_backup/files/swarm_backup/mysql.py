@@ -21,6 +21,7 @@ def _program(mariadb: str, mysql: str) -> tuple[str, ...]:
     return ("sh", "-c", script, "sh", *options)
 
 
+FILE = "dump.sql"
 _QUERY = (*_program("mariadb", "mysql"), "--batch", "--raw", "--skip-column-names")
 CLIENT = (*_QUERY, "--user=root", "--binary-mode", "--comments")
 # The image's entrypoint first runs a temporary server without networking.

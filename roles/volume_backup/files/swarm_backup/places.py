@@ -11,7 +11,7 @@ from pathlib import Path
 from urllib.parse import quote
 
 from .system import ROOT, STATE, BackupError, Json, load, run
-from .volumes import IN_VOLUME, SYSTEM, Volume, is_within
+from .volumes import IN_VOLUME, SYSTEM, Volume, is_path, is_within, matches
 
 KERNEL = re.compile("/(?:dev|proc|run|sys)(?:/.*)?")
 LOOK_SECONDS = 10  # for each request of `left-out`, which every playbook waits for
@@ -46,8 +46,7 @@ def look_at(path: str, seconds: float, mounted: bool = False) -> Place | None:
     return Place(output[2:], output[1], output[0] == "0")
 
 
-def is_data(place: Place, listed: Sequence[Json]) -> bool:
-    """False for sockets, devices, system paths, and the engine's folders, wherever they are."""
+def _engines_folders(listed: Sequence[Json]) -> list[str]:
     own = [
         str(Path(one["Mountpoint"]).parents[1])
         for one in listed
@@ -55,8 +54,41 @@ def is_data(place: Place, listed: Sequence[Json]) -> bool:
     ]
     with contextlib.suppress(OSError, ValueError, KeyError):
         own.append(os.path.realpath(load(ROOT / "etc/docker/daemon.json")["data-root"]))
-    engines = any(is_within(place.path, one) for one in own) and not re.match(IN_VOLUME, place.path)
-    return place.kind in "df" and not (engines or SYSTEM.fullmatch(place.path))
+    return own
+
+
+def repository_folders(config: Json) -> list[str]:
+    """Return the repository's folder, if it is one on this node."""
+    location = config["repository"].removeprefix("local:")
+    return [os.path.realpath(location)] if is_path(location) else []
+
+
+def is_data(place: Place, listed: Sequence[Json], config: Json) -> bool:
+    """False for sockets, devices, system paths, the repository, and the engine's folders."""
+    path = place.path
+    engines = any(is_within(path, one) for one in _engines_folders(listed))
+    is_engines = engines and not re.match(IN_VOLUME, path)
+    is_repository = any(is_within(path, one) for one in repository_folders(config))
+    return place.kind in "df" and not (is_engines or is_repository or SYSTEM.fullmatch(path))
+
+
+def obstacle(name: str, place: Place, listed: Sequence[Json], config: Json) -> str:
+    """Return what a restore of a host folder must not replace, unless the user has included it."""
+    if matches(name, config.get("include", ())):
+        return ""
+    table = (ROOT / "proc/self/mounts").read_text("utf-8", "replace").splitlines()
+    points = [line.split()[1].replace("\\040", " ") for line in table]
+    keys = os.path.join(place.path, ".ssh")
+    inside = {
+        "the repository": repository_folders(config),
+        "Docker's own data": _engines_folders(listed),
+        "another file system": [point for point in points if point != place.path],
+        "SSH keys": [keys] if os.path.lexists(keys) else [],
+    }
+    for content, paths in inside.items():
+        if path := next((path for path in paths if is_within(path, place.path)), None):
+            return f"{content}, at {path}"
+    return ""
 
 
 def is_kernels(volume: Volume, place: Place) -> bool:

@@ -12,6 +12,7 @@ from .databases import Database, Recipe, Server, without_rows
 from .engine import output_of
 from .system import BackupError
 
+FILE = "dump.sql"
 CLIENT = ("psql", "-XAtqw", "-v", "ON_ERROR_STOP=1", "-v", "VERBOSITY=terse", "-d", "template1")
 # The image's entrypoint first runs a temporary server that listens on no address.
 READY = (*CLIENT, "-c", "SELECT (current_setting('listen_addresses') <> '')::int")

@@ -65,6 +65,7 @@ class Snapshot:
 
     Its `cluster` has used the repository since `joined`. The volume was created at `born`, and got
     earlier data at `restored`; 0 is unknown or never. `tags` are all those of the form NAME=VALUE.
+    `unproven` names the kinds of running databases whose files it has in place of a dump.
     """
 
     id: str
@@ -82,6 +83,7 @@ class Snapshot:
     restored: int = 0
     empty: bool = False
     tags: Mapping[str, str] = field(default_factory=dict, compare=False)
+    unproven: str = ""
 
     @property
     def copy(self) -> tuple[str, str, str]:
@@ -147,6 +149,7 @@ def listing_of(entries: Iterable[Json]) -> Listing:
                     restored=int(tags.get("restored", 0)),
                     empty=tags.get("empty") == "1",
                     tags=tags,
+                    unproven=unquote(tags.get("unproven", "")),
                 )
             )
     return Listing(snapshots, absences, writers)

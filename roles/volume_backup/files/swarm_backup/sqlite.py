@@ -43,7 +43,7 @@ def _header(path: Path | str) -> bytes:
         os.close(descriptor)
 
 
-def _files(root: Path, skipped: Sequence[Path]) -> Iterator[tuple[str, int]]:
+def files_below(root: Path, skipped: Sequence[Path]) -> Iterator[tuple[str, int]]:
     """Yield the regular files with their sizes. restic reports what cannot be read."""
     if root.is_file():
         yield str(root), root.stat().st_size
@@ -68,7 +68,7 @@ def find(root: Path, skipped: Sequence[Path] = (), truncated: bool = False) -> l
     A database consists of whole pages, so few files are opened, unless `truncated` ones count too.
     """
     found = []
-    for path, size in _files(root, skipped):
+    for path, size in files_below(root, skipped):
         if size and (truncated or not size % SMALLEST_PAGE):
             with contextlib.suppress(OSError):
                 if _header(path).startswith(MAGIC):

@@ -22,6 +22,8 @@ SHARED_ROOT = "/mnt/shared"
 REGISTRY_VOLUME = "registry_data"  # archives have it
 # A copy of these volumes' files would be invalid. module_utils/model/bundled.py has the same names.
 SELF_BACKED_VOLUMES = {"postgres_pgcluster"}
+# Their host folder is PostgreSQL's repository, and a restore of that would delete newer backups.
+SELF_BACKED_SERVICES = {"postgres_member", "postgres_check"}
 ANONYMOUS = re.compile("[0-9a-f]{64}")
 IN_VOLUME = r".*/volumes/[^/]+/_data(?:/|$)"
 # Paths that are no data. module_utils/stackfile/mounts.py has the same, for restores.
@@ -119,9 +121,8 @@ def find_folders(
     seen: Mapping[str, int],
     now: int,
 ) -> list[Volume]:
-    """The included paths that services write to or have written to, and those named in full."""
-    written = {*known, *(one.name for one in uses if one.writes)}
-    names = {name for name in written if matches(name, include)}
+    """The paths that services write to or have written to, and those that `include` names."""
+    names = {*known, *(one.name for one in uses if one.writes)}
     names |= {normal(one) for one in include if "*" not in one}
     found = []
     for name in sorted(filter(is_path, names)):
@@ -130,6 +131,9 @@ def find_folders(
         ]
         nearest = max(users, key=lambda one: (one.writes, len(one.name), one.created), default=None)
         stack = nearest.stack if nearest else known.get(name, "")
+        services = {one.service for one in users} or {f"{stack}_member"}
+        if services & SELF_BACKED_SERVICES and not matches(name, include):
+            continue
         tasks = tuple(one.task for one in users if one.task and one.name == name)
         running = any(one.task for one in users)
         used = now if running else max([seen.get(name, 0), *(one.created for one in users)])
