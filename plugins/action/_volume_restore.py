@@ -9,14 +9,19 @@ from __future__ import annotations
 
 from typing import Any
 
+from ..plugin_utils.backup.zipped_program import zipped_program
 from ..plugin_utils.output import printing, progress
 
 
 class ActionModule(printing.Speaking):
-    """Prints the module's events, prefixed with the host's name."""
+    """Prints the module's events with the host's name, and sends the program that loads dumps."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
+        args = self._task.args
+        is_staging = self._task.action.endswith("_volume_restore") and args["state"] == "staged"
+        if is_staging and any(volume.get("file") for volume in args["volumes"]):
+            args["program"] = zipped_program()
         with progress.following(self, task_vars, f"{printing.machine(self, task_vars or {})}: "):
             return super().run(tmp, task_vars)

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.backup.zipped_program import zipped_program
 from ..plugin_utils.output import progress
 from ..plugin_utils.output.printing import told
 from ..plugin_utils.runtime import ignored_folders
@@ -39,6 +40,7 @@ class ActionModule(ActionBase):
             return {"failed": True, "msg": "local_dir is needed to pack and to unpack."}
         if self._task.check_mode or state not in ("packed", "unpacked"):
             return dict(self._execute_module(module_args=args, task_vars=task_vars))
+        args["program"] = zipped_program() if args.get("volumes") else ""
         if state == "unpacked":
             return self._unpack(args, local, task_vars)
         return self._pack(args, local, task_vars)
@@ -68,7 +70,11 @@ class ActionModule(ActionBase):
                     return {"failed": True, "msg": problem}
         finally:
             if packed:
-                done = {**args, "done": [str(FOLDER / one["file"]) for one in packed]}
+                done = {
+                    **args,
+                    "program": "",
+                    "done": [str(FOLDER / one["file"]) for one in packed],
+                }
                 self._execute_module(module_args=done, task_vars=task_vars)
         for copy in packed:
             copy["file"] = f"{host}/{copy['file']}"

@@ -13,7 +13,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.backup.archive import SPEC, ArchiveError, Keys, keep_pair, there, unseal
-from ..module_utils.backup.archive_plan import ALL_STACKS
+from ..module_utils.backup.archive_plan import ALL_STACKS, FORMAT_WITH_DUMPS
 from ..plugin_utils.output import printing
 from ..plugin_utils.runtime import ignored_folders
 
@@ -80,6 +80,8 @@ class ActionModule(ActionBase):
             "state_file": state.get("file", ""),
             "volumes": volumes,
         }
+        if any(volume.get("dump") for volume in volumes):
+            manifest["format"] = FORMAT_WITH_DUMPS
         keys, credentials = Keys(args["keys"]), Path(args["credentials_dir"])
         ignored_folders.ensure(Path(args["folder"]))
         kept = keep_pair(

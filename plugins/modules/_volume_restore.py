@@ -57,6 +57,10 @@ options:
     description: The folder with the tar files.
     type: path
     default: /var/lib/monsterstack-swarm-archive
+  program:
+    description: Set by the action plugin, to load the dumps of an archive.
+    type: str
+    default: ""
   refresh:
     description: With V(discarded), shared volumes whose cached folder entries are outdated.
     type: list
@@ -101,8 +105,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.backup import node_program
+from ..module_utils.backup import archive_dumps, node_program
 from ..module_utils.backup.node_program import BackupError
+from ..module_utils.backup.tar_files import ArchiveError
 from ..module_utils.engine import commands, progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
 from ..module_utils.model.api import Api
@@ -212,7 +217,7 @@ def remove_scratch(engine: Engine, name: str) -> None:
         engine.delete(f"/volumes/{scratch_of(name)}")
 
 
-def stage(engine: Engine, wanted: Api, tar_folder: Path) -> None:
+def stage(engine: Engine, wanted: Api, tar_folder: Path, program: str = "") -> None:
     """Fetch a volume's backup into the folder `root` of its scratch volume."""
     name = wanted["name"]
     if not (name.startswith("/") or engine.find(f"/volumes/{name}") or wanted["create"]):
@@ -229,10 +234,7 @@ def stage(engine: Engine, wanted: Api, tar_folder: Path) -> None:
     elif wanted["file"]:
         file = tar_folder / f"{name}.tar"
         need_space(file.stat().st_size, scratch, "the restored data")
-        with tarfile.open(file) as tar:
-            # The archive's encryption has shown that it is unchanged.
-            trusted = {"filter": "fully_trusted"} if hasattr(tarfile, "data_filter") else {}
-            tar.extractall(fetched, numeric_owner=True, **trusted)  # type: ignore[arg-type]
+        archive_dumps.unpack(program, name, file, fetched)
         fetched.rename(root)
     else:
         Path(node_program.program("fetch", wanted["source"], str(fetched)).rstrip("\n")).rename(
@@ -370,7 +372,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             if state == "staged":
                 what = wanted["imported"] or f"the backup of {wanted['name']}"
                 progress.event(f"fetching {what}")
-                stage(engine, wanted, folder)
+                stage(engine, wanted, folder, module.params["program"])
             elif state == "replaced":
                 progress.event(f"moving the new data into {wanted['name']}")
                 with node_program.LOCK.open("w") as lock:
@@ -380,7 +382,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
                 remove_scratch(engine, wanted["name"])
                 if wanted["file"]:
                     (folder / f"{wanted['name']}.tar").unlink(missing_ok=True)
-        except (BackupError, EngineError, OSError, tarfile.TarError) as error:
+        except (ArchiveError, BackupError, EngineError, OSError, tarfile.TarError) as error:
             after = {
                 "staged": " No service was stopped, and no data was changed.",
                 "replaced": " Its services are stopped until you run this again. Data that was "
@@ -421,6 +423,7 @@ def main() -> None:
                 },
             },
             "folder": {"type": "path", "default": "/var/lib/monsterstack-swarm-archive"},
+            "program": {"type": "str", "default": "", "no_log": True},
             "refresh": {"type": "list", "elements": "str", "default": []},
             **ENGINE_OPTIONS,
         },

@@ -11,6 +11,7 @@ version_added: 0.1.0
 description:
   - A volume is copied where a running task of its service uses it, while that goes on running. A
     command before and one after can make the service write everything down, or hold still.
+  - Without a command before, a running database is dumped, and that dump is loaded when unpacked.
   - The swarm's state (the Raft log with services, secrets and networks) can only be copied while
     the engine stands still. It is started again whatever happens, and left alone otherwise. The
     module ends when the node is one of the managers again. If the swarm still lists it as down
@@ -89,6 +90,10 @@ options:
   folder:
     description: Folder on the node for files that are on their way. Set by the action plugin.
     type: path
+  program:
+    description: Set by the action plugin.
+    type: str
+    default: ""
   files:
     description: Set by the action plugin.
     type: dict
@@ -157,13 +162,14 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.backup import archive_dumps, volume_packing
 from ..module_utils.backup.downtime import (
     becomes_ready,
     engine_stopped,
     wait_for_plain_key,
     wait_for_quorum,
 )
-from ..module_utils.backup.tar_files import ArchiveError, pack, pack_at_rest, size_of, unpack
+from ..module_utils.backup.tar_files import ArchiveError, pack, size_of, unpack
 from ..module_utils.engine import progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.host import summarise_node
@@ -187,26 +193,17 @@ SWARM_FILE = "swarm.tar"
 RESTORED = "monsterstack.swarm.restored"
 
 
-def execute(engine: Engine, container: str, command: list[str], why: str) -> None:
-    """Run a command in a container. Raises ArchiveError unless it exits with 0."""
-    body = {"Cmd": command, "AttachStdout": True, "AttachStderr": True}
-    made = engine.post(f"/containers/{container}/exec", body)
-    output = engine.raw("POST", f"/exec/{made['Id']}/start", body={"Detach": False}, timeout=600)
-    code = engine.get(f"/exec/{made['Id']}/json")["ExitCode"]
-    if code:
-        # Frames of the engine's stream: eight bytes before each piece of text.
-        text = "".join(c if c.isprintable() else " " for c in output.decode("utf-8", "replace"))
-        raise ArchiveError(f"{why} ended with {code}: {' '.join(text.split())[-300:]}")
-
-
 class Archiver:
     """Inspects, packs and unpacks the volumes and the swarm state of one host."""
+
+    program = ""  # see archive_dumps.py
 
     def __init__(self, module: AnsibleModule) -> None:
         self.module = module
         self.engine = Engine(module.params["docker_host"])
         self.folder = Path(module.params["folder"])
         self.volumes: list[dict[str, Any]] = module.params["volumes"]
+        self.program = module.params["program"]
 
     def root(self) -> Path:
         """Return the engine's data folder."""
@@ -273,11 +270,10 @@ class Archiver:
 
     def pack_all(self) -> dict[str, Any]:
         """Pack the volumes while the engine runs, then stop it to pack the swarm state."""
-        result: dict[str, Any] = {"volumes": [], "swarm": None}
-        for volume in self.volumes:
-            users = users_of(self.engine, as_mounted(self.engine, volume))
-            if users:
-                result["volumes"].append(self.pack_volume(volume, users[0]))
+        packer = volume_packing.Packer(self.engine, self.folder, self.program)
+        result: dict[str, Any] = {"volumes": packer.pack_all(self.volumes), "swarm": None}
+        for warning in packer.warnings:
+            self.module.warn(warning)
         if self.module.params["swarm"]:
             source = self.root() / "swarm"
             wait_for_plain_key(source)
@@ -319,31 +315,6 @@ class Archiver:
             f"{platform.node()} is copied, but the swarm does not list it as ready again, so it "
             "gets no tasks. doctor.yml says what to do."
         )
-
-    def pack_volume(self, volume: dict[str, Any], container: str) -> dict[str, Any]:
-        """Pack one volume, between its commands `before` and `after`."""
-        name = volume["name"]
-        progress.event(f"copying the volume {name}")
-        inspected = self.engine.get(f"/volumes/{as_mounted(self.engine, volume)['name']}")
-        source, target = Path(inspected["Mountpoint"]), self.folder / f"{name}.tar"
-        try:
-            if volume["before"]:
-                why = f"the command before the copy of {name}"
-                execute(self.engine, container, volume["before"], why)
-                packed = pack(source, target)
-            else:
-                packed, was_at_rest = pack_at_rest(source, target)
-                if not was_at_rest:
-                    self.module.warn(
-                        f"{name} changed during its copy, so a database in that copy may not open. "
-                        "Dump the database with `before` under `backup` in definition.yml."
-                    )
-        finally:
-            if volume["after"]:
-                why = f"the command after the copy of {name}"
-                execute(self.engine, container, volume["after"], why)
-        labels = inspected.get("Labels") or {}
-        return {"name": name, "labels": labels, "hostname": platform.node(), **packed}
 
     def unpacked(self) -> dict[str, Any]:
         """Restore the volumes and the swarm state. Completely restored volumes are skipped."""
@@ -468,7 +439,7 @@ class Archiver:
             self.recreate_volume(body)
         fresh.mkdir(mode=0o700)
         progress.event(f"restoring the volume {volume['name']}")
-        unpack(source, fresh)
+        archive_dumps.unpack(self.program, volume["name"], source, fresh)
         kept = fresh.stat()
         for path in fresh.iterdir():
             path.rename(target / path.name)
@@ -505,6 +476,7 @@ def main() -> None:
             "swarm_file": {"type": "str", "default": SWARM_FILE},
             "local_dir": {"type": "path"},
             "folder": {"type": "path"},
+            "program": {"type": "str", "default": "", "no_log": True},
             "files": {"type": "dict", "default": {}},
             "done": {"type": "list", "elements": "path", "default": []},
             **ENGINE_OPTIONS,

@@ -153,8 +153,10 @@ class DatabaseNode(Node):
         program, self.image, self.options, self.loaders = image.split(":")[0], image, options, []
         self.program, self.variables, self.target = program, variables, TARGETS[program]
         self.running, self.damage = {}, lambda output: output
+        self.is_public = self.has_image = True
         self.data = self.volume("shop_db")
         self.container("shop_db", Destination=self.target, RW=True)
+        self.listed = self.containers[0]
         self.install()
         self.database = self.serve("shop_db", self.data)
 
@@ -179,7 +181,7 @@ class DatabaseNode(Node):
         return self.serve("restored", Path(root.strip()))
 
     def inspect(self, name):
-        code, listed = self.running[name].process.poll(), self.containers[0]
+        code, listed = self.running[name].process.poll(), self.listed
         variables = [f"{key}={text}" for key, text in self.variables.items()]
         config = {
             "Cmd": [self.program, *self.options],
@@ -192,7 +194,9 @@ class DatabaseNode(Node):
 
     def respond(self, method, path, body):
         match method, path.partition("?")[0].split("/")[1:]:
-            case "GET", ["images", _name, "json"]:
+            case "GET", ["distribution", _name, "json"]:
+                return {"Descriptor": {}} if self.is_public else None
+            case "GET", ["images", _name, "json"] if self.has_image:
                 return {"Config": {"Cmd": [self.program], "Entrypoint": ["docker-entrypoint.sh"]}}
             case "GET", ["containers", name, "json"]:
                 return self.inspect(name) if name in self.running else None

@@ -1,4 +1,4 @@
-"""A backup names the data that it leaves out, and an included host folder comes back."""
+"""A backup names the data that it leaves out, and a host folder comes back."""
 
 import json
 import subprocess
@@ -50,17 +50,16 @@ def named_by_doctor(report):
     return [(one["where"], one["problem"].partition(": ")[0]) for one in own]
 
 
-def test_a_host_folder_is_named_until_it_is_included_and_then_comes_back(blog, tmp_path):
+def test_a_host_folder_comes_back_and_an_anonymous_volume_is_named(blog, tmp_path):
     node = cluster().node("w1")
     first = blog.succeed()
-    assert f"{UPLOADS}: " in first.text
     assert f"{ANONYMOUS}: " in first.text
     blog.inside("sh", "-c", "echo saved | tee /uploads/photo /data/row")
-    assert named_by_doctor(tmp_path / "doctor.json") == [("w1", UPLOADS), ("w1", ANONYMOUS)]
-    assert f"w1: {UPLOADS}: left out" in blog.succeed(BACKUP).text
+    assert named_by_doctor(tmp_path / "doctor.json") == [("w1", ANONYMOUS)]
+    assert f"w1: {UPLOADS}: backed up" in blog.succeed(BACKUP).text
 
-    blog.variables |= {"volume_backup_include": [UPLOADS], "volume_backup_exclude": [ANONYMOUS]}
-    assert UPLOADS not in blog.succeed("site.yml", "--tags", "volume_backup").text
+    blog.variables |= {"volume_backup_exclude": [ANONYMOUS]}
+    assert ANONYMOUS not in blog.succeed("site.yml", "--tags", "volume_backup").text
     assert json.loads(node.run("swarm-backup left-out")) == []
     assert "left out" not in blog.succeed(BACKUP).text
 

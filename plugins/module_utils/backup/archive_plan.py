@@ -14,7 +14,8 @@ from ..nodes.plan_types import Host
 from ..release import pins
 from ..stackfile.mounts import SHARED
 
-FORMAT = 1
+# A version that cannot load dumps rejects the second format, and so restores no empty database.
+FORMAT, FORMAT_WITH_DUMPS = 1, 2
 
 # This replaces the stack's name in an archive of several stacks. No stack has this name.
 ALL_STACKS = "all.stacks"

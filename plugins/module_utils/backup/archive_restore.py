@@ -12,7 +12,7 @@ from typing import Any
 from ..model.addresses import own_addresses
 from ..nodes.plan_types import Host, hidden_data_errors
 from ..release import pins
-from .archive_plan import FORMAT, hostname_of, is_archived
+from .archive_plan import FORMAT, FORMAT_WITH_DUMPS, hostname_of, is_archived
 
 # Label of a restored volume: which archive it is from, so that a second run leaves it alone.
 RESTORED = "monsterstack.swarm.restored"
@@ -177,10 +177,10 @@ def _address_notices(archive: Archive, manager: Host) -> list[str]:
 def _mismatch_errors(archives: Sequence[Archive]) -> list[str]:
     """Return the reasons why these archives cannot be restored together."""
     for archive in archives:
-        if archive.manifest.get("format") != FORMAT:
+        if archive.manifest.get("format") not in (FORMAT, FORMAT_WITH_DUMPS):
             return [
                 f"{archive.name} has the format {archive.manifest.get('format')}, and this version "
-                f"reads {FORMAT}."
+                f"reads {FORMAT} and {FORMAT_WITH_DUMPS}."
             ]
     if not any(archive.has_state for archive in archives):
         return [

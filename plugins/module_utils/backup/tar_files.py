@@ -7,8 +7,11 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import os
+import stat
 import tarfile
 import time
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO, Any
 
@@ -16,10 +19,24 @@ from ..engine.private_files import private
 
 # A copy of changing files is made this often at most, and does not begin again after this time.
 COPIES, RETRY_SECONDS = 3, 60
+# A tar file with this comment has a dump in this folder. A volume's own files cannot pass for one.
+DUMP_COMMENT, DUMP_FOLDER = "monsterstack.swarm: has a dump", ".monsterstack-swarm-dump"
 
 
 class ArchiveError(Exception):
     """A copy or restore failed; the message is meant for the user."""
+
+
+@dataclass(frozen=True)
+class Substitutes:
+    """What is packed in place of a volume's databases; see swarm_backup/archives.py."""
+
+    replaced: Mapping[str, str] = field(default_factory=dict)
+    dump: str = ""
+    problems: Sequence[str] = ()
+
+
+AS_IT_IS = Substitutes()
 
 
 class _HashingWriter:
@@ -62,51 +79,69 @@ def _add_entry(tar: tarfile.TarFile, path: Path, name: str) -> None:
         tar.addfile(info)
 
 
-def pack(source: Path, target: Path) -> dict[str, Any]:
+def _entries(source: Path, substitutes: Substitutes) -> Iterator[tuple[Path, str]]:
+    """Yield each file to pack with its name, and a folder before its content."""
+    replaced = substitutes.replaced
+    for path in [source, *sorted(source.rglob("*"))]:
+        name = path.relative_to(source)
+        if not (replaced and any(str(above) in replaced for above in (name, *name.parents))):
+            yield path, str(name)
+    for name_of_root, root in {**replaced, DUMP_FOLDER: substitutes.dump}.items():
+        for path in [Path(root), *sorted(Path(root).rglob("*"))] if root else []:
+            yield path, str(name_of_root / path.relative_to(root))
+
+
+def pack(source: Path, target: Path, substitutes: Substitutes = AS_IT_IS) -> dict[str, Any]:
     """Pack a folder into a tar file that the login user owns; return its name, hash and size.
 
     A file that changes size meanwhile keeps its first length. A file that vanishes is left out.
     """
     output = _HashingWriter(target)
-    with tarfile.open(fileobj=output, mode="w|", format=tarfile.PAX_FORMAT) as tar:  # type: ignore[call-overload]
-        for path in [source, *sorted(source.rglob("*"))]:
+    headers = {"comment": DUMP_COMMENT} if substitutes.dump else {}
+    with tarfile.open(fileobj=output, mode="w|", pax_headers=headers) as tar:  # type: ignore[call-overload]
+        for path, name in _entries(source, substitutes):
             with contextlib.suppress(FileNotFoundError):
-                _add_entry(tar, path, str(path.relative_to(source)))
+                _add_entry(tar, path, name)
     digest = output.close()
     # sudo names who logged in: that user fetches the file, and nobody else may read it.
     os.chown(target, int(os.environ.get("SUDO_UID", os.getuid())), -1)
     return {"file": target.name, "sha256": digest, "bytes": output.size}
 
 
-def pack_at_rest(source: Path, target: Path) -> tuple[dict[str, Any], bool]:
+def pack_at_rest(
+    source: Path, target: Path, substitutes: Substitutes = AS_IT_IS
+) -> tuple[dict[str, Any], bool]:
     """Pack a folder, and again if it changed meanwhile. Also return whether it was at rest.
 
     Such a copy shows one moment, so a database recovers from it as it does from a power loss.
     """
-    deadline, after = time.monotonic() + RETRY_SECONDS, _fingerprint(source)
+    deadline, after = time.monotonic() + RETRY_SECONDS, _fingerprint(source, substitutes)
     for _copy in range(COPIES):
-        packed = pack(source, target)
-        before, after = after, _fingerprint(source)
+        packed = pack(source, target, substitutes)
+        before, after = after, _fingerprint(source, substitutes)
         if before == after or time.monotonic() > deadline:
             break
     return packed, before == after
 
 
-def _fingerprint(folder: Path) -> int:
+def _fingerprint(folder: Path, substitutes: Substitutes) -> int:
     total = 0
-    for path in folder.rglob("*"):
+    for path, _name in _entries(folder, substitutes):
         with contextlib.suppress(FileNotFoundError):
             status = path.lstat()
-            total += hash((path, status.st_size, status.st_ctime_ns))
+            # A folder's time changes with each journal of a database that has a substitute.
+            is_folder = stat.S_ISDIR(status.st_mode) and bool(substitutes.replaced)
+            total += hash(path if is_folder else (path, status.st_size, status.st_ctime_ns))
     return total
 
 
-def unpack(source: Path, target: Path) -> None:
-    """Unpack a tar file with its original owners and modes."""
+def unpack(source: Path, target: Path) -> bool:
+    """Unpack a tar file with its original owners and modes. Return whether it has a dump."""
     with tarfile.open(source) as tar:
         # The archive's seal proved that it is our own.
         safe = {"filter": "fully_trusted"} if hasattr(tarfile, "data_filter") else {}
         tar.extractall(target, numeric_owner=True, **safe)  # type: ignore[arg-type]
+        return tar.pax_headers.get("comment") == DUMP_COMMENT
 
 
 def size_of(folder: Path) -> int:

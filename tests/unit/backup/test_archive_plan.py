@@ -716,7 +716,7 @@ def test_a_restore_advises_node_remove_for_nodes_that_no_longer_exist() -> None:
 
 
 NOT_RESTORED: dict[str, tuple[list[Host], list[dict[str, Any]], str]] = {
-    "a newer format": (fresh("m2", "w1"), [{**SHOP, "format": 2}], "has the format 2"),
+    "a newer format": (fresh("m2", "w1"), [{**SHOP, "format": 3}], "has the format 3"),
     "a host is away": (
         [*fresh("m1", "m2"), host("w1", reached=False)],
         [SHOP],

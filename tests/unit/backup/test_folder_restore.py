@@ -250,6 +250,8 @@ def test_a_link_in_the_backup_removes_nothing_elsewhere(host, tmp_path):
         ("pipe", "socket or device"),
         ("saved/then", "is a file"),
         ("disks", "mounted inside"),
+        ("offsite", "repository"),
+        ("offsite/restic/data", "repository"),
     ],
 )
 def test_a_path_that_must_not_be_replaced_is_rejected_before_services_stop(
@@ -258,6 +260,8 @@ def test_a_path_that_must_not_be_replaced_is_rejected_before_services_stop(
     os.mkfifo(tmp_path / "pipe")
     (tmp_path / "mounts").write_text(f"/dev/sdb {tmp_path}/disks/b ext4 rw 0 0\n")
     monkeypatch.setattr(volume_restore, "MOUNTS", tmp_path / "mounts")
+    (tmp_path / "config").write_text(f'{{"repository": "{tmp_path}/offsite/restic"}}')
+    monkeypatch.setattr(node_program, "CONFIG", tmp_path / "config")
     host.path = tmp_path / "link"
     host.path.symlink_to(target)
     with pytest.raises(node_program.BackupError, match=reason):
@@ -279,6 +283,13 @@ def test_the_doctor_reports_each_backup_gap_once_and_unchecked_nodes():
         hosts[name]["backups"]["left_out"] = gaps
     found = [one for one in watch.check_nodes(hosts) if one.level == "warning"]
     assert [(one.where, UP in one.problem) for one in found] == [("w1, w2", True), ("m1", False)]
+
+
+@pytest.mark.parametrize(("changed", "level"), [(True, "warning"), (False, "notice")])
+def test_the_doctor_reports_a_database_that_got_no_dump(changed, level):
+    host = facts(succeeded=10 * DAY)
+    host["backups"]["unproven"] = [{"name": UP, "problem": "", "remedy": "", "changed": changed}]
+    assert [one.level for one in watch.check_nodes({"m1": host}) if UP in one.problem] == [level]
 
 
 def test_the_status_lists_a_folder_once_it_has_a_snapshot():

@@ -12,7 +12,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import downtime, tar_files
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import (
+    downtime,
+    tar_files,
+    volume_packing,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.tar_files import (
     ArchiveError,
     pack,
@@ -530,16 +534,15 @@ def test_a_changing_volume_is_copied_again_or_gets_a_warning(
     file.parent.mkdir()
     file.touch()
 
-    def pack_and_write(source, target):
-        packed = pack(source, target)
+    def pack_and_write(*arguments):
+        packed = pack(*arguments)
         if file.stat().st_size < writes:
             file.write_text(file.read_text() + "x")
         return packed
 
     monkeypatch.setattr(tar_files, "pack", pack_and_write)
-    monkeypatch.setattr(node_archive, "as_mounted", lambda _engine, volume: volume)
-    made, warnings = node(file.parent, {}), []
-    made.folder, made.module.warn = tmp_path, warnings.append
-    made.pack_volume({"name": "shop_data", "before": [], "after": []}, "container")
+    monkeypatch.setattr(volume_packing, "as_mounted", lambda _engine, volume: volume)
+    packer = volume_packing.Packer(Volumes(file.parent, {}), tmp_path, "")
+    packer.pack({"name": "shop_data", "before": [], "after": []}, tar_files.AS_IT_IS)
     with tarfile.open(tmp_path / "shop_data.tar") as tar:
-        assert (tar.getmember("log").size, len(warnings)) == (size, warns)
+        assert (tar.getmember("log").size, len(packer.warnings)) == (size, warns)

@@ -11,6 +11,8 @@ usage: swarm-backup backup | drill | prune   a job; `systemctl start swarm-backu
        swarm-backup remember                 notes what services mount, for when they are stopped
        swarm-backup fetch SNAPSHOT FOLDER    restores one and loads its dump; prints the data's path
        swarm-backup install [create]         tests config.json.new, and makes it the configuration
+       swarm-backup substitutes VOLUME ROOT FOLDER   dumps a volume's databases for an archive
+       swarm-backup load VOLUME ROOT FOLDER          loads an archive's dump
 """
 
 from __future__ import annotations
@@ -26,6 +28,7 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import NoReturn
 
+from . import archives
 from .dumps import restore
 from .engine import docker
 from .jobs import JOBS, LOCK, alone, clean_up, record, run_job
@@ -34,6 +37,8 @@ from .ownership import Access, joined
 from .repository import CAUSES, Repository
 from .system import CONFIG, STATE, BackupError, Json, load, run, write
 from .volumes import remember
+
+FOR_ARCHIVES = ("substitutes", "load")
 
 
 def install(repository: Repository, create: bool) -> None:
@@ -107,15 +112,26 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
     return []
 
 
+def serve_archive(command: str, volume: str, root: str, folder: str) -> None:
+    with alone():
+        if command == "load":
+            archives.load(volume, Path(root), Path(folder))
+        else:
+            print(json.dumps(asdict(archives.substitutes(volume, Path(root), Path(folder)))))
+
+
 def main(command: str = "", *arguments: str) -> int:
     others = ("finish", "restic", "snapshots", "left-out", "remember", "fetch", "install")
-    if command not in (*JOBS, *others, "claim", "take-over"):
+    if command not in (*JOBS, *others, *FOR_ARCHIVES, "claim", "take-over"):
         print(__doc__, file=sys.stderr)
         return 2
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, interrupted)
     file = CONFIG.with_suffix(".json.new") if command == "install" else CONFIG
     try:
+        if command in FOR_ARCHIVES:
+            serve_archive(command, *arguments)
+            return 0
         config = json.loads(file.read_text("utf-8"))
         LOCK.parent.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(prefix="swarm-backup.", dir=LOCK.parent) as folder:

@@ -109,6 +109,16 @@ def dumped(database: Database, root: Path, seconds: float) -> Iterator[Dump]:
         yield Dump(folder, data, manifest)
 
 
+def empty_like(root: Path, data: Path, target: Path) -> None:
+    """Create a volume's folders down to its data directory, with their owners."""
+    inner = data.relative_to(root)
+    for one in reversed([inner, *inner.parents]):
+        status, made = (root / one).stat(), target / one
+        made.mkdir()
+        os.chown(made, status.st_uid, status.st_gid)
+        made.chmod(status.st_mode)
+
+
 def prove(dump: Dump, volume: str, root: Path, seconds: float) -> bool:
     """Load a dump, unless one with its schema and version has loaded. Return whether it was loaded.
 
@@ -119,13 +129,7 @@ def prove(dump: Dump, volume: str, root: Path, seconds: float) -> bool:
     server = dump.manifest.server
     with scratch(TRIAL_VOLUME) as folder:
         need_space(dump.manifest.size, folder, reserve(folder))
-        # As in a restore, the folders down to the data directory exist with their owners.
-        inner = dump.data.relative_to(root)
-        for one in reversed([inner, *inner.parents]):
-            status, made = (root / one).stat(), folder / "root" / one
-            made.mkdir()
-            os.chown(made, status.st_uid, status.st_gid)
-            made.chmod(status.st_mode)
+        empty_like(root, dump.data, folder / "root")
         with watched(folder):
             Loader(server, folder / "root", seconds, True).load(dump.manifest, dump.folder)
     write(LOADED, json.dumps({**load(LOADED), volume: fingerprint}))
@@ -148,23 +152,29 @@ def restore(repository: Repository, snapshot: Snapshot, folder: Path, trial: boo
         # A damaged database keeps its journals, and must not prevent the restore of the rest.
         with contextlib.suppress(sqlite3.Error, OSError):
             sqlite.settle(database)
-    if not snapshot.dump:
-        return root
-    saved = folder / snapshot.dump.lstrip("/")
+    if snapshot.dump:
+        saved = folder / snapshot.dump.lstrip("/")
+        load_saved(saved, root, snapshot.volume, repository.config["hook_timeout"], trial)
+    return root
+
+
+def load_saved(saved: Path, root: Path, volume: str, seconds: float, trial: bool) -> None:
+    """Load the dump in the folder `saved` into a copy of its volume, whose data directory is empty.
+
+    Raises BackupError, OSError.
+    """
     fields = load(saved / MANIFEST)
     manifest = Manifest(**{**fields, "server": Server(**fields["server"])})
-    server, passwords = _present(manifest.server, snapshot.volume)
+    server, passwords = _present(manifest.server, volume)
     if (data := server.folder(root)).resolve() != server.folder(root.resolve()):
         raise BackupError(f"{server.data} is a symbolic link in this snapshot.")
-    need_space(manifest.size, folder, reserve(folder) if trial else SPARE_BYTES)
-    loader = Loader(server, root, repository.config["hook_timeout"], trial, passwords)
-    loader.load(manifest, saved)
+    need_space(manifest.size, root, reserve(root) if trial else SPARE_BYTES)
+    Loader(server, root, seconds, trial, passwords).load(manifest, saved)
     # Another image may run the server under another user ID.
     owner = data.stat()
     for entry in (saved / KEPT).rglob("*"):
         os.chown(entry, owner.st_uid, owner.st_gid, follow_symlinks=False)
     _copy(list((saved / KEPT).iterdir()), data)
-    return root
 
 
 def _remember(server: Server) -> None:

@@ -17,7 +17,7 @@ from .capacity import CapacityError, container_limits
 from .databases import MONGODB, POSTGRES, Server
 from .dialects import dialect_of
 from .engine import docker, output_of
-from .system import BackupError
+from .system import BackupError, run
 
 LOADER = "swarm-backup-load"
 MOUNTED = "/swarm-backup.sql"
@@ -102,11 +102,22 @@ class Loader:
             self._wait(mysql.ACCEPTS, {})
             self._stop()
 
+    def _image(self) -> str:
+        """Return a name of the server's image. A new node pulls it."""
+        names = self.server.images
+        if image := next((one for one in names if docker("GET", f"/images/{one}/json")), None):
+            return image
+        code, _output, errors = run(["docker", "pull", "--quiet", names[-1]], self.seconds)
+        if code != 0:
+            raise BackupError(
+                f"this node lacks {names[-1]}, and cannot pull it ({' '.join(errors.split())}). "
+                "Get the image onto the node, and run this again."
+            )
+        return names[-1]
+
     def _start(self, options: Sequence[str], variables: Mapping[str, str], pipe: Path) -> None:
         server = self.server
-        image = next((one for one in server.images if docker("GET", f"/images/{one}/json")), None)
-        if not image:
-            raise BackupError(f"this node lacks {server.images[-1]}. Start the service once.")
+        image = self._image()
         remove_loader()
         least = dialect_of(server).least_memory(server)
         body = {
