@@ -37,7 +37,8 @@ from ..plugin_utils.stackfile.selection import defined
 
 EXPORTED = "group_vars/all/00-credentials.yml"
 NO_BACKUPS = (
-    "its data leaves the nightly backups, and the stack postgres has no repository. Set one up: "
+    "the move would take its data out of the backups, because the stack postgres has no "
+    "repository. Set postgres_env.REPOSITORY in the project that owns the cluster: "
     '"Backups" in docs/postgres.md.'
 )
 SPEC: dict[str, Any] = {
@@ -63,6 +64,9 @@ class ActionModule(ControllerAction):
         self._members = {
             n: Target(**r["member"]) for n, r in args["found"].items() if "member" in r
         }
+        self._repositories = [
+            r["has_repository"] for r in args["found"].values() if "has_repository" in r
+        ]
         try:
             if args["state"] == "reverted":
                 return printing.refuse(self, self._revert(is_running=bool(found)))
@@ -85,6 +89,8 @@ class ActionModule(ControllerAction):
                 f"PostgreSQL service. It has: {', '.join(sorted(services)) or 'no services'}."
             )
         further_run.check_options()
+        if found and self._loses_backups():
+            raise CopyError(NO_BACKUPS)
         new = Replacement(service, key) if key else Replacement.of(service, list(databases))
         warnings = [text for one in found.items() for text in self._check_target(*one)]
         files = {} if key else self._files(new, *next(iter(found.items())))
@@ -98,7 +104,7 @@ class ActionModule(ControllerAction):
         for path, text in files.items():
             self._write(path, text)
         warnings += [text for database in found.values() for text in database.warnings()]
-        for text in warnings + ([NO_BACKUPS] if self._loses_backups() else []):
+        for text in warnings:
             printing.say(self._display, f"[WARNING]: service {service}: {text}", quoted=True)
         if not (dry or self._release()):
             return {"changed": True, "is_moved": False}
@@ -174,10 +180,17 @@ class ActionModule(ControllerAction):
         return further_run.run(playbook, values=values, own=["from_service"], **arguments)
 
     def _loses_backups(self) -> bool:
-        values = self._context.values
+        context = self._context
+        values, hosts = context.values, context.hosts
+        if not (
+            values.get("volume_backup_repository") or hosts.facts(hosts.primary).get("backups")
+        ):
+            return False
+        if Projects(context).is_guest:  # only the running members know the owner's settings
+            return not all(self._repositories)
         default = (values.get(FOR_POSTGRES) or {}).get("env", {})
         env = with_default_repository(values.get("postgres_env") or {}, default)
-        return bool(values.get("volume_backup_repository") and not env.get("REPOSITORY"))
+        return not env.get("REPOSITORY")
 
     def _other_instances(self) -> list[str]:
         context = self._context

@@ -35,6 +35,7 @@ from dataclasses import asdict
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import progress
+from ..module_utils.engine.commands import run
 from ..module_utils.postgres import database_copy
 from ..module_utils.postgres.database_copy import CopyError, Server, Target
 from ..module_utils.stackfile.postgres_proxy import MEMBER
@@ -43,7 +44,10 @@ from ..module_utils.stackfile.postgres_proxy import MEMBER
 def member_facts(member: Server | None) -> dict[str, object]:
     """Return nothing for a member that is down, which a release of its stack may repair."""
     try:
-        return {"member": asdict(Target.of(member))} if member else {}
+        if not member:
+            return {}
+        repository = run([*member.enter, "printenv", "REPOSITORY"])[1].strip()
+        return {"member": asdict(Target.of(member)), "has_repository": bool(repository)}
     except CopyError:
         return {}
 

@@ -36,6 +36,13 @@ options:
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
+RETURN = r"""
+is_due:
+  description: Whether the swarm has the stack, so that another node must make its backup or drill.
+  returned: if this node has not run the command
+  type: bool
+"""
+
 import json
 import re
 import subprocess
@@ -80,6 +87,12 @@ def run_reporting(program: list[str], request: str, dump: str) -> tuple[int, str
         return process.returncode, output.read(), "".join(errors)
 
 
+def is_deployed() -> bool:
+    """Whether this node has a member, or as a manager knows the members' service."""
+    inspect = ["timeout", "30", "docker", "service", "inspect", MEMBER]
+    return bool(container_of(MEMBER)) or run(inspect)[0] == 0
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -109,7 +122,8 @@ def main() -> None:
         module.exit_json(**json.loads(output))
     # The other members report on one that ends while it is asked for the status.
     if command == "status" or (code == OTHER_MEMBER and not params["required"]):
-        module.exit_json(changed=False)
+        is_due = command in ("backup", "drill") and is_deployed()
+        module.exit_json(changed=False, is_due=is_due)
     if (unknown := UNKNOWN_FIELD.search(errors)) or errors.startswith(UNKNOWN_COMMAND):
         feature = unknown[1] if unknown else command
         module.fail_json(

@@ -121,14 +121,16 @@ def staged(monkeypatch, facts=(), **more):
     monkeypatch.setattr(recordings, "info", lambda *a, **given: info(*a, **given) | dict(facts))
 
 
-def dry_run(tmp_path, monkeypatch, version=17, files=None, stopped=False, member=False):
+def dry_run(
+    tmp_path, monkeypatch, version=17, files=None, stopped=False, member=False, backups=None
+):
     service = {"volumes": ["shop_db"], "stopped": stopped, "secrets": [], "ports": []}
     service |= {"image": "a", "mode": "replicated", "replicas": 1, "cpus": 0, "memory_bytes": 0}
     found = {"database": {"name": "shop", "version": version}}
     found |= {"member": {"version": 17, "extensions": []}} if member else {}
     staged(
         monkeypatch,
-        {"stacks": {"shop": {"services": {"db": service, "web": service}}}},
+        {"stacks": {"shop": {"services": {"db": service, "web": service}}}, "backups": backups},
         monsterstack__swarm___database_copy=found,
     )
     words = ("move_database.yml", "-e", "from_service=db", "--check")
@@ -154,6 +156,7 @@ FAULTS = {
     "PostgreSQL 18": ({"version": 18}, "PostgreSQL 18"),
     "a wrong override file": ({"files": {"compose.postgres.yml": BROKEN}}, "MISSING"),
     "a stopped stack": ({"stopped": True}, "[stack-stopped]"),
+    "no repository": ({"backups": {"jobs": {}, "timers": []}}, "out of the backups"),
 }
 
 
