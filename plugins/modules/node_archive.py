@@ -162,7 +162,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.backup import archive_dumps, volume_packing
+from ..module_utils.backup import archive_dumps
 from ..module_utils.backup.downtime import (
     becomes_ready,
     engine_stopped,
@@ -177,6 +177,7 @@ from ..module_utils.engine.waiting import attempts
 from ..module_utils.hosts.system import free_bytes
 from ..module_utils.model import quorum
 from ..module_utils.nodes.certificate_extension import ExtensionError, extend_restored
+from ..module_utils.volumes.packing import Packer
 from ..module_utils.volumes.users import (
     SERVICE_LABEL,
     as_mounted,
@@ -270,7 +271,7 @@ class Archiver:
 
     def pack_all(self) -> dict[str, Any]:
         """Pack the volumes while the engine runs, then stop it to pack the swarm state."""
-        packer = volume_packing.Packer(self.engine, self.folder, self.program)
+        packer = Packer(self.engine, self.folder, self.program)
         result: dict[str, Any] = {"volumes": packer.pack_all(self.volumes), "swarm": None}
         for warning in packer.warnings:
             self.module.warn(warning)

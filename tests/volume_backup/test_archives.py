@@ -7,7 +7,7 @@ import pytest
 
 from plugins.module_utils.backup import archive_dumps
 from plugins.module_utils.backup.tar_files import DUMP_FOLDER, ArchiveError, pack
-from plugins.module_utils.backup.volume_packing import Packer
+from plugins.module_utils.volumes.packing import Packer
 from plugins.plugin_utils.backup.zipped_program import zipped_program
 from tests.volume_backup.database_node import DatabaseNode
 from tests.volume_backup.node import Node

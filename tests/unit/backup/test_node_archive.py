@@ -15,7 +15,6 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import (
     downtime,
     tar_files,
-    volume_packing,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.tar_files import (
     ArchiveError,
@@ -28,6 +27,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     Engine,
     EngineError,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import packing
 from ansible_collections.monsterstack.swarm.plugins.modules import node_archive
 from ansible_collections.monsterstack.swarm.plugins.modules.node_archive import (
     RESTORED,
@@ -541,8 +541,8 @@ def test_a_changing_volume_is_copied_again_or_gets_a_warning(
         return packed
 
     monkeypatch.setattr(tar_files, "pack", pack_and_write)
-    monkeypatch.setattr(volume_packing, "as_mounted", lambda _engine, volume: volume)
-    packer = volume_packing.Packer(Volumes(file.parent, {}), tmp_path, "")
+    monkeypatch.setattr(packing, "as_mounted", lambda _engine, volume: volume)
+    packer = packing.Packer(Volumes(file.parent, {}), tmp_path, "")
     packer.pack({"name": "shop_data", "before": [], "after": []}, tar_files.AS_IT_IS)
     with tarfile.open(tmp_path / "shop_data.tar") as tar:
         assert (tar.getmember("log").size, len(packer.warnings)) == (size, warns)

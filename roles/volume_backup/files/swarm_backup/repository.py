@@ -114,7 +114,7 @@ def listing_of(entries: Iterable[Json]) -> Listing:
     """Parse the output of `restic snapshots --json`."""
     parsed = []
     for one in entries:
-        tags = dict(tag.split("=", 1) for tag in one["tags"] if "=" in tag)
+        tags: dict[str, str] = dict(tag.split("=", 1) for tag in one["tags"] if "=" in tag)
         node, at = tags.get("node", one["hostname"]), seconds_of(one["time"])
         setup, since, adopts = (int(tags.get(name, 0)) for name in ("setup", "since", "adopts"))
         cluster, machine = tags.get("cluster", ""), tags.get("machine", "")

@@ -11,11 +11,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ..backup import archive_dumps
+from ..backup.tar_files import AS_IT_IS, ArchiveError, Substitutes, pack, pack_at_rest
 from ..engine import progress
 from ..engine.client import Engine
-from ..volumes.users import as_mounted, users_of
-from . import archive_dumps
-from .tar_files import AS_IT_IS, ArchiveError, Substitutes, pack, pack_at_rest
+from .users import as_mounted, users_of
 
 REGISTRY_VOLUME = "registry_data"
 OWN_DUMP = "dump the database with `before` under `backup` in definition.yml"
