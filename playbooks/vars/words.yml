@@ -149,7 +149,7 @@ command_groups:
     backup:
       examples: [backup, backup --only volumes]
       details: The encrypted archive has the swarm's state, the registry, the credentials and the volumes that
-        definition.yml chooses. One manager's engine stops for the copy, and databases get no automatic dump. For regular
+        definition.yml chooses. One manager's engine stops for the copy, and databases are dumped. For regular
         backups of your data, use 'add-backups', and 'volume backup' to make one now.
     volume import: {examples: [volume import db --from-volume oldshop_db, volume import dir-data --from-path ./data]}
     volume keep:

@@ -220,6 +220,7 @@ def archived(archives: Sequence[Api]) -> list[Source]:
             at,
             at,
             f"{number}/{volume['file']}",
+            is_dump=bool(volume.get("dump")),
         )
         for number, archive in enumerate(archives)
         for at in [calendar.timegm(time.strptime(archive["manifest"]["at"], "%Y%m%dT%H%M%SZ"))]
