@@ -1,6 +1,7 @@
 ---
 # ansible-playbook playbooks/recover.yml [-e rehearsal=true]: brings a project back on empty servers, from git and the
-# nightly backups. Further runs of other playbooks do the work. If it is interrupted, run it again.
+# nightly backups. Up to three runs of site.yml do the work: the cluster, PostgreSQL with the edge, and the other stacks.
+# A release restores its own volumes: see recover.yml of the role stack. If it is interrupted, run it again.
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
@@ -16,6 +17,7 @@
   vars:
     __manager: "{{ __managers[0] }}"
     __all_found: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, '__found'))) }}"
+    __all_statuses: "{{ ansible_play_hosts | map('extract', hostvars, '__postgres_status') }}"
     volume_backup_host_info: "{{ survey_host }}"
     volume_backup_nodes: "{{ __nodes }}"
   tasks:
@@ -29,10 +31,16 @@
         name: monsterstack.swarm.survey
         tasks_from: look.yml
 
+    - name: Read the progress of an earlier run
+      monsterstack.swarm._recovery_state:
+      check_mode: false  # it only reads
+      register: __state
+      when: survey_host.recovery is defined
+
     - name: Decide what is left to do
       monsterstack.swarm._recovery:
         step: plan
-        results: {without: "{{ without | default('') }}"}
+        results: {states: "{{ ansible_play_hosts | map('extract', hostvars, '__state') }}"}
       register: __plan
       run_once: true
 
@@ -67,10 +75,16 @@
         project: "{{ project_name | default('', true) }}"
         anew: "{{ __plan.creates or __plan.discards }}"
         changes: {is_rehearsal: "{{ rehearsal | default(false) | bool }}"}
-        clear: "{{ __plan.stacks }}"  # an interrupted run may have left placeholders
+        reopen: "{{ __plan.reopens }}"
       register: __begun
       delegate_to: "{{ __manager }}"
       run_once: true
+
+    - name: Wait until the removed services have ended
+      monsterstack.swarm._recovery_data:
+        state: vacated
+        stacks: "{{ __plan.reopens }}"
+      when: __plan.reopens | length > 0
 
     - name: Open the repository for reading
       when: __plan.opens
@@ -105,14 +119,9 @@
       ansible.builtin.include_tasks: tasks/recover_postgres.yml
       when: __plan.postgres
 
-    - name: Restore the volumes
-      ansible.builtin.include_tasks: tasks/recover_volumes.yml
-      when: __plan.restores | length > 0
-
-    - name: Record that the data is back
+    - name: Record that only the volumes are missing
       monsterstack.swarm._recovery_state:
-        clear: "{{ __plan.stacks }}"
-        changes: {ready: "{{ __plan.releases }}", is_open: true}
+        changes: {ready: "{{ __plan.releases | difference(__plan.restores) }}", is_open: true}
       delegate_to: "{{ __manager }}"
       run_once: true
 
@@ -132,12 +141,29 @@
             command: survey
             take_over: true
 
-    - name: Release the stacks
+    - name: Restore and release the stacks
       monsterstack.swarm._recovery:
         step: release
         results: {plan: "{{ __plan }}"}
       run_once: true
       when: __plan.releases | length > 0
+
+    - name: List the snapshots, and the services that mount volumes
+      monsterstack.swarm._volume_backup_info:
+      register: __listed
+      delegate_to: "{{ __manager }}"
+      run_once: true
+
+    - name: Find the stacks' volumes
+      monsterstack.swarm._recovery:
+        step: volumes
+        results: {plan: "{{ __plan }}", listed: "{{ __listed }}"}
+      register: __mounted
+      run_once: true
+
+    - name: Restore the files that tasks had outside their volumes
+      ansible.builtin.include_tasks: tasks/recover_copies.yml
+      when: __mounted.with_copies | length > 0
 
     - name: Record the end of the recovery
       monsterstack.swarm._recovery_state:
@@ -147,9 +173,10 @@
       run_once: true
 
     - name: Inspect the volumes
-      ansible.builtin.include_tasks: tasks/recover_inspect.yml
-      vars:
-        __inspected_stacks: "{{ __plan.stacks }}"
+      monsterstack.swarm._recovery_data:
+        state: found
+        volumes: "{{ __mounted.volumes }}"
+      register: __found
 
     - name: List PostgreSQL's databases
       ansible.builtin.import_tasks: tasks/postgres_status.yml
@@ -162,5 +189,6 @@
           listed: "{{ __listed }}"
           volumes: "{{ __mounted.volumes }}"
           found: "{{ __all_found }}"
-          statuses: "{{ ansible_play_hosts | map('extract', hostvars, '__postgres_status') }}"
+          statuses: "{{ __all_statuses }}"
+          copies: "{{ __copies.lines | default([]) }}"
       run_once: true

@@ -186,7 +186,7 @@
   roles:
     - role: monsterstack.swarm.virtual_address
       tags: [virtual_address]
-      virtual_address_addresses: "{{ virtual_address | default([]) }}"
+      virtual_address_addresses: "{{ __virtual_addresses }}"
       virtual_address_host_info: "{{ survey_host }}"
       virtual_address_nodes: "{{ __cluster.edge_addresses }}"
 

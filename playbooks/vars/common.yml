@@ -47,6 +47,12 @@ __secret_key: "{{ secret_key if secret_key is defined
 registry_logins: "{{ registries | default([], true) }}"
 __registries: "{{ registry_logins | monsterstack.swarm.registry_logins(own=__run.registry) }}"
 __registries_tried: "{{ lookup('monsterstack.swarm._context', 'logins') }}"
+__every_login: "{{ __registries_tried + ([{'address': __run.registry, 'username': registry_user | default('swarm'),
+  'password': registry_password if registry_password is defined
+  else lookup('monsterstack.swarm.credential', 'registry_password', folder=credentials_folder)}] if __run.managed_registry else []) }}"
+# A rehearsal must not take production's virtual IP.
+__virtual_addresses: "{{ virtual_address if virtual_address | default([]) and true not in __managers | map('extract', hostvars)
+  | map(attribute='survey_host.recovery.is_rehearsal', default=false) else [] }}"
 # Whom backups are encrypted to, and what opens them. The key is that of archives of earlier versions.
 __backup_keys:
   recipients: "{{ backup_recipients | default([], true) }}"

@@ -6,13 +6,14 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ..module_utils.backup import restores
 from ..module_utils.credential.plan import CLUSTER_FILE, REGISTRY
 from ..module_utils.engine.recovery_record import Record
 from ..module_utils.model.api import Api
@@ -21,12 +22,14 @@ from ..module_utils.model.run import flag, names_in
 from ..module_utils.recovery import data as recovery_data
 from ..module_utils.recovery import plan as recovery_plan
 from ..module_utils.recovery import report as recovery_report
-from ..module_utils.recovery.data import Existing, Seen, Volume
-from ..module_utils.recovery.plan import PLACEHOLDERS, Plan, RecoveryError, Request, Swarm
+from ..module_utils.recovery.data import Seen, Volume
+from ..module_utils.recovery.database import Member, Origin, origin_of
+from ..module_utils.recovery.plan import RECOVERY, Plan, RecoveryError, Request, Swarm
 from ..module_utils.recovery.report import NOT_RESTORED, RESTORED, Item
 from ..module_utils.stackfile.postgres_proxy import POSTGRES
 from ..module_utils.stackfile.routes import EDGE
 from ..module_utils.volumes import saved_restore
+from ..module_utils.volumes.restored_copies import backup_name
 from ..plugin_utils.databases import postgres
 from ..plugin_utils.output import printing, questions
 from ..plugin_utils.preflight import recoveries
@@ -36,17 +39,18 @@ from ..plugin_utils.preflight.skip_checks import RECOVERS
 from ..plugin_utils.release import stack_reader
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.scaffold import further_run
+from ..plugin_utils.stackfile.selection import listed_stacks
 
 STEPS = (
-    *("plan", "cluster", "repository", "postgres", "check_postgres", "placeholders"),
-    *("volumes", "choose", "restore", "release", "report"),
+    *("plan", "cluster", "repository", "earlier_postgres", "postgres", "check_postgres"),
+    *("release", "volumes", "copies", "report"),
 )
 SPEC: dict[str, Any] = {
     "step": {"type": "str", "choices": list(STEPS), "required": True},
     "results": {"type": "dict", "default": {}},
 }
 # A further run gets all extra variables of this one, and reads only some of them.
-PASSED_ON = ("data", "existing", "from_cluster", "rehearsal", "release_do", "snapshot", "without")
+PASSED_ON = ("data", "existing", "from_cluster", "rehearsal", "snapshot", "without")
 AGAIN = "The recovery is not complete. Fix the cause above, and run the same command again."
 
 
@@ -70,106 +74,134 @@ class ActionModule(ControllerAction):
         if self._is_narrowed:
             shared = [name for name in (POSTGRES, EDGE) if name in stacks]
             stacks = list(dict.fromkeys([*shared, context.run.stack]))
+        listed = listed_stacks(values.raw, values.templar)
         request = Request(
             stacks=stacks,
             is_guest=Projects(context).is_guest,
             has_repository=bool(values.get("volume_backup_repository")),
             postgres=self._postgres_repository() if POSTGRES in stacks else None,
-            is_rehearsal=flag(values, "rehearsal"),
+            is_rehearsal=self._is_rehearsal,
             discards=values.get("data") == "lost",
             without=self._without,
+            instances=[stack.name for stack in listed if stack.folder != stack.name],
+            choice=self._choice,
+            writes_backups=not flag(values, "volume_backup_read_only"),
         )
-        plan = recovery_plan.plan(self._swarm, request)
+        released = [
+            stack for state in self._results["states"] for stack in state.get("released", ())
+        ]
+        plan = recovery_plan.plan(replace(self._swarm, released=released), request)
         printing.say(self._display, plan.lines)
-        asks = (plan.creates or plan.discards) and not self._task.check_mode
+        asks = (plan.creates or plan.discards or plan.reopens) and not self._task.check_mode
         if asks and questions.is_declined(self._display, "Continue?"):
             raise RecoveryError("Nothing was changed.")
-        has_work = bool(plan.releases or plan.postgres)
+        has_work = bool(plan.releases or plan.postgres or plan.takes_over)
         return {**asdict(plan), "is_guest": request.is_guest, "changed": has_work}
 
     def _step_cluster(self) -> dict[str, Any]:
         """Set up engines, swarm and registry. A real recovery inherits the credentials folder."""
         run = self._context.run
         states = {self._context.hosts.facts(name)["swarm"]["state"] for name in run.nodes}
-        if states == {"inactive"} and not flag(self._values, "rehearsal"):
+        if states == {"inactive"} and not self._is_rehearsal:
             Path(run.folders.credentials, CLUSTER_FILE).unlink(missing_ok=True)
-        return self._run("site", more=["--skip-tags=stack,volume_backup"])
+        # Only later runs find the record, which keeps a rehearsal from production's virtual IP.
+        address: dict[str, Any] = {"virtual_address": []} if self._is_rehearsal else {}
+        return self._run("site", more=["--skip-tags=stack,volume_backup"], **address)
 
     def _step_repository(self) -> dict[str, Any]:
         """Return the stacks that have snapshots."""
         stacks = {one["stack"] for one in self._snapshots} - {"", REGISTRY, POSTGRES}
-        if not stacks and not self._plan.postgres and self._plan.restores:
+        if not stacks and POSTGRES not in self._context.listed and self._plan.restores:
             raise RecoveryError(
                 "The repository has no snapshot of any stack. Check volume_backup_repository."
             )
         return {"stacks": sorted(stacks)}
 
+    def _step_earlier_postgres(self) -> dict[str, Any]:
+        """Return whether this recovery has created PostgreSQL, and its primary has no database."""
+        lists = [status.get("database_names") for status in self._statuses]
+        is_unused = [] in lists and not any(lists)
+        return {"is_empty": is_unused and self._postgres_origin is Origin.EMPTY}
+
     def _step_postgres(self) -> dict[str, Any]:
-        confirmed = {} if flag(self._values, "rehearsal") else {"data": "lost"}
-        return self._run("site", stack=POSTGRES, **confirmed)
+        confirmed = {} if self._is_rehearsal else {"data": "lost"}
+        if not self._releases_together:
+            return self._release("site", [[POSTGRES]], stack=POSTGRES, **confirmed)
+        edge = [EDGE] if EDGE in self._plan.releases else []
+        return self._release("site", [[POSTGRES, *edge]], **confirmed)
 
     def _step_check_postgres(self) -> dict[str, Any]:
-        has_data = any(one["is_recovered"] or self._has_survived(one) for one in self._members)
+        has_data = self._postgres_origin in (Origin.RESTORED, Origin.SURVIVED)
         if not has_data and POSTGRES not in self._without:
             raise RecoveryError(
-                "PostgreSQL has started empty, because its repository has no backup. If "
-                "postgres_env.REPOSITORY is wrong, correct it, reinstall the server, and run this "
+                "PostgreSQL has started empty, because its repository has no backup from before "
+                "this recovery. If postgres_env.REPOSITORY is wrong, correct it, and run this "
                 "again. Only to go on with empty databases, add -e without=postgres."
             )
         return {}
 
-    def _step_placeholders(self) -> dict[str, Any]:
-        """Build the images, pin the volumes, and deploy services that have no tasks."""
-        for stack in self._plan.restores:
-            self._run("rolling_update", stack=stack, release_do=PLACEHOLDERS, probe="false")
-        return {"changed": True}
+    def _step_release(self) -> dict[str, Any]:
+        plan = self._plan
+        if not self._releases_together:
+            playbook = "rolling_update" if self._results["plan"]["is_guest"] else "site"
+            for stack in (stack for wave in plan.waves for stack in wave):
+                self._release(playbook, [[stack]], stack=stack)
+            return {"changed": True}
+        if not (plan.postgres and plan.waves[0] == [EDGE]):
+            return self._release("site", plan.waves)
+        # The edge has come with PostgreSQL, but site.yml prints the URLs only in a run that has it.
+        waves = plan.waves[1:]
+        return self._release("site", [[EDGE, *waves[0]], *waves[1:]]) if waves else {}
 
     def _step_volumes(self) -> dict[str, Any]:
-        stacks, mounted = self._results["stacks"], self._results["listed"]["volumes"]
-        found = recovery_data.volumes_of(stacks, mounted, self._snapshots)
-        return {"volumes": [dict(vars(one)) for one in found]}
+        plan, mounted = self._plan, self._results["listed"]["volumes"]
+        volumes = recovery_data.volumes_of(plan.stacks, mounted, self._snapshots)
+        saved = {snapshot["volume"] for snapshot in self._snapshots}
+        due = [stack for stack in plan.releases if stack not in self._without]
+        return {
+            "volumes": [dict(vars(volume)) for volume in volumes],
+            "with_copies": [stack for stack in due if backup_name(stack) in saved],
+        }
 
-    def _step_choose(self) -> dict[str, Any]:
-        existing = Existing(self._results["existing"])
-        work = recovery_data.plan(self._record, self._volumes, self._seen, existing)
-        printing.say(self._display, [f"{name} keeps the data that it has." for name in work.kept])
-        volumes = [dict(vars(one)) for one in self._volumes if one.name not in work.kept]
-        return {"runs": work.runs, "volumes": volumes}
-
-    def _step_restore(self) -> dict[str, Any]:
-        source = {name: str(value) for name, value in self._results["source"].items() if value}
-        for variables in self._results["runs"]:
-            self._run("volume_restore", **variables, **source)
-        return {"changed": bool(self._results["runs"])}
-
-    def _step_release(self) -> dict[str, Any]:
-        if not (self._results["plan"]["is_guest"] or self._is_narrowed):
-            return self._run("site")
-        playbook = "rolling_update" if self._results["plan"]["is_guest"] else "site"
-        for stack in self._plan.releases:
-            self._run(playbook, stack=stack)
-        return {"changed": True}
+    def _step_copies(self) -> dict[str, Any]:
+        nodes = [restores.Node.of(host, found) for host, found in self._results["disks"].items()]
+        sources = restores.sources_of(self._snapshots)
+        request = restores.request_of(self._results["listed"], self._choice)
+        hosts: dict[str, list[Api]] = {}
+        lines = []
+        for stack in self._results["stacks"]:
+            # Without a snapshot of the chosen time, the plan has only an error.
+            plan = saved_restore.plan_copies(replace(request, stack=stack), nodes, sources)
+            lines += plan.lines
+            for host, entries in plan.hosts.items():
+                hosts.setdefault(host, []).extend(entries)
+        return {"hosts": hosts, "lines": lines}
 
     def _step_report(self) -> dict[str, Any]:
         record, now, snapshots = self._record, time.time(), self._snapshots
         found = recovery_report.items(record, self._volumes, self._seen, snapshots)
-        statuses = [one.get("status") or {} for one in self._results["statuses"]]
-        databases = {name for one in statuses for name in one.get("database_names") or ()}
-        for member in self._members[:1]:
-            is_restored = member["is_recovered"] and not self._has_survived(member)
-            state, at = (RESTORED, member["time"]) if is_restored else (NOT_RESTORED, None)
+        databases = {name for one in self._statuses for name in one.get("database_names") or ()}
+        if members := self._members:
+            is_restored = self._postgres_origin is Origin.RESTORED
+            until = max(member.restored_until or 0 for member in members)
+            state, at = (RESTORED, until) if is_restored else (NOT_RESTORED, None)
             found.insert(0, Item(POSTGRES, "all databases", state, at))
         others = recovery_report.waiting(record, self._swarm.running, snapshots, databases)
         printing.say(self._display, recovery_report.lines(record, found, others, now))
-        backed_up = (snapshot["volume"] for snapshot in snapshots)
-        printing.say(self._display, saved_restore.reminders(record.ready, backed_up))
+        printing.say(self._display, self._results["copies"])
         rows = [asdict(one) for one in found]
         return {"recovery": {"rehearsal": record.is_rehearsal, "data": rows, "waiting": [*others]}}
+
+    def _release(self, playbook: str, waves: list[list[str]], **variables: Any) -> dict[str, Any]:
+        """Release only these stacks. Each gets its data back first, unless it has it."""
+        due = [stack for wave in waves for stack in wave if stack in self._plan.restores]
+        variables[RECOVERY] = {"waves": waves, "restores": due, "choice": self._choice}
+        return self._run(playbook, **variables)
 
     def _run(self, playbook: str, **variables: Any) -> dict[str, Any]:
         show = partial(printing.say, self._display, quoted=True)
         variables[RECOVERS] = True
-        own = [*PASSED_ON, RECOVERS]
+        own = [*PASSED_ON, RECOVERS, RECOVERY, "virtual_address"]
         if not further_run.run(playbook, show, values=self._values, own=own, **variables):
             raise RecoveryError(AGAIN)
         return {"changed": True}
@@ -183,8 +215,19 @@ class ActionModule(ControllerAction):
         env = postgres.completed_env(templar, stack, env)
         return str(env.get("REPOSITORY") or env.get("RESTORE_FROM") or "")
 
-    def _has_survived(self, member: Api) -> bool:
-        return bool(member["created"] < self._record.began)
+    @property
+    def _postgres_origin(self) -> Origin:
+        return origin_of(self._members, self._record)
+
+    @property
+    def _is_rehearsal(self) -> bool:
+        return flag(self._values, "rehearsal")
+
+    @property
+    def _releases_together(self) -> bool:
+        """Whether one run of site.yml can release several stacks."""
+        is_guest = self._results["plan"]["is_guest"]
+        return len(self._context.listed) > 1 and not (is_guest or self._is_narrowed)
 
     @property
     def _is_narrowed(self) -> bool:
@@ -192,7 +235,15 @@ class ActionModule(ControllerAction):
 
     @property
     def _without(self) -> list[str]:
-        return names_in(self._results["without"])
+        return names_in(self._values.get("without") or "")
+
+    @property
+    def _choice(self) -> dict[str, str]:
+        return recovery_plan.choice_of(self._values)
+
+    @property
+    def _statuses(self) -> list[Api]:
+        return [result.get("status") or {} for result in self._results["statuses"]]
 
     @property
     def _swarm(self) -> Swarm:
@@ -215,13 +266,10 @@ class ActionModule(ControllerAction):
         return [Volume(**one) for one in self._results["volumes"]]
 
     @property
-    def _members(self) -> list[Api]:
-        return [one["postgres"] for one in self._results["found"].values() if one["postgres"]]
+    def _members(self) -> list[Member]:
+        states = [result["postgres"] for result in self._results["found"].values()]
+        return [Member(**state) for state in states if state]
 
     @property
     def _seen(self) -> Mapping[str, Mapping[str, Seen]]:
-        seen: dict[str, dict[str, Seen]] = {}
-        for host, found in self._results["found"].items():
-            for name, one in found["seen"].items():
-                seen.setdefault(name, {})[host] = Seen(**one)
-        return seen
+        return recovery_data.seen_by_volume(self._results["found"])

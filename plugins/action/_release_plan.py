@@ -50,6 +50,11 @@ from ..plugin_utils.stackfile.secret_values import secret_names
 
 TEMPLATE = "lookup('ansible.builtin.template', __stack_path, template_vars=__stack_variables)"
 SSH_PORTS = "stack_host_info.ssh.ports | default([], true)"
+# In a recovery the lint precedes the restore.
+UNRESTORED = {
+    "bind-missing": "the restore creates host folders",
+    "ignore-unused": "it may have none",
+}
 
 
 class ModuleError(Exception):
@@ -191,7 +196,7 @@ class ActionModule(StackAction):
             at_risk = self._protect_data(request, planned.comparison, manager)
         if at_risk.get("failed"):
             return at_risk
-        if at_risk.get(TO_SAVE):
+        if at_risk.get(TO_SAVE) or request.config.name in self._restored:
             plan = replace(plan, prepare=replace(plan.prepare, prepares=True))
         call = self._stage_call(
             request, planned.comparison, plan.prepare.staged, plan.prepare.steps
@@ -298,9 +303,15 @@ class ActionModule(StackAction):
         facts["network_mounts"] = self._network_mounts(request)
         facts["restores"] = bool(request.config.recorded)
         facts["returns"] = facts["restores"] or is_return(self.variables)
+        if request.config.name in self._restored:
+            facts["ignore"] = {**(request.config.lint_rules.get("ignore") or {}), **UNRESTORED}
         facts["force"] = request.config.force
         options = {name: value for name, value in facts.items() if value}
         return {**options, "skip_checks": skip_checks(self._templar, self.variables)}
+
+    @property
+    def _restored(self) -> Sequence[str]:
+        return list(self.registered("stack_recovery").get("restores", ()))
 
     def _network_mounts(self, request: ReleaseRequest) -> dict[str, list[str]]:
         hostvars = self.variables.get("hostvars", {})

@@ -422,6 +422,7 @@ class ActionModule(ActionBase):
                 first, hosts, context.cluster, "has_work" in own
             ).items():
                 groups.setdefault(name, []).extend(more)
+        stacks = recoveries.in_order(context, stacks)
         projects = Projects(context)
         groups[hosts.plan["primary"]] += ["guest_project"] if projects.is_guest else []
         if records := projects.records():

@@ -39,5 +39,6 @@ class LookupModule(LookupBase):
             usual_strategy=constants.DEFAULT_STRATEGY,
             only_lints=given.get("release_do") == "lint",
             rolls_back=flag(given, "release_recorded"),
+            waves=given.get("stack_recovery", {}).get("waves", ()),
         )
         return [getattr(plays, term) for term in terms]

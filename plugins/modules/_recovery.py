@@ -15,8 +15,8 @@ options:
   step:
     description: The step. Each is a method of the action.
     type: str
-    choices: [plan, cluster, repository, postgres, check_postgres, placeholders, volumes, choose,
-              restore, release, report]
+    choices: [plan, cluster, repository, earlier_postgres, postgres, check_postgres, release,
+              volumes, copies, report]
     required: true
   results:
     description: Results of earlier tasks, and extra variables.

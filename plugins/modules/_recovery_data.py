@@ -18,18 +18,24 @@ options:
     description:
       - V(found) returns C(seen) for the O(volumes) that may be here, and the state of C(postgres).
       - V(described) creates the containers.
-      - V(cleaned) removes them, and the empty volumes that the restores have set aside.
-      - V(discarded) deletes the stacks' local volumes that were created since O(since).
+      - V(cleaned) removes them.
+      - V(vacated) waits until the containers of the O(stacks) are gone.
+      - V(discarded) then deletes their local volumes that were created since O(since).
     type: str
-    choices: [found, described, cleaned, discarded]
+    choices: [found, described, cleaned, vacated, discarded]
     required: true
   volumes:
     description: The volumes, as C(module_utils/recovery/data.py) has them.
     type: list
     elements: dict
     default: []
-  placeholders:
-    description: That result of M(monsterstack.swarm._recovery_state).
+  stacks:
+    description: The stacks. By default all but the registry.
+    type: list
+    elements: str
+    default: []
+  loaders:
+    description: By service, the part of its C(ContainerSpec) that a load needs.
     type: dict
     default: {}
   logins:
@@ -50,8 +56,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import json
 import os
-import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import asdict
 from functools import partial
 from pathlib import Path
@@ -71,12 +76,12 @@ from ..module_utils.model import references
 from ..module_utils.model.api import Api
 from ..module_utils.postgres import creation as postgres
 from ..module_utils.recovery.data import Seen, Volume
+from ..module_utils.recovery.database import Member
 from ..module_utils.stackfile import mounts
-from ..module_utils.volumes import folders
+from ..module_utils.volumes import folders, saved_copies
 from ..module_utils.volumes.data_folders import MARK, bound_folder, is_plain, opened
 
 SERVICE = "com.docker.swarm.service.name"
-ASIDE = re.compile(r".+[.]before[.]\d{8}T\d{6}Z")
 STOP_SECONDS = 600
 
 
@@ -114,16 +119,10 @@ def inspect(engine: Engine, volume: Volume) -> Seen:
 
 
 def postgres_state(engine: Engine) -> dict[str, Any] | None:
-    """Describe the member's data. Only recovered data has a second timeline from its start."""
     if not (volume := engine.find(f"/volumes/{postgres.VOLUME}")):
         return None
     data = Path(volume["Mountpoint"], "postgres")
-    file = data / "restored-until"
-    return {
-        "created": epoch(volume.get("CreatedAt", "")),
-        "is_recovered": file.is_file() or any(data.glob("pg_wal/*.history")),
-        "time": int(file.read_text("utf-8")) if file.is_file() else None,
-    }
+    return asdict(Member.read(data, epoch(volume.get("CreatedAt", ""))))
 
 
 def pull(engine: Engine, image: str, logins: Sequence[Api]) -> None:
@@ -146,7 +145,7 @@ def describe(engine: Engine, service: str, spec: Api, name: str, logins: Sequenc
         "Image": spec["Image"],
         "Entrypoint": spec.get("Command"),
         "Cmd": spec.get("Args"),
-        "User": spec.get("User", ""),
+        "User": spec.get("User") or "",
         "Env": spec.get("Env"),
         "Labels": {SERVICE: service, PLACEHOLDER: "true"},
         "HostConfig": {
@@ -163,57 +162,59 @@ def describe(engine: Engine, service: str, spec: Api, name: str, logins: Sequenc
     engine.post("/containers/create", body)
 
 
-def remove_containers(engine: Engine) -> bool:
-    found = engine.get("/containers/json", all="true", filters={"label": [PLACEHOLDER]})
-    for container in found:
+def remove_containers(engine: Engine, services: Collection[str] = ()) -> bool:
+    """Remove those that `describe` has created for these services, or for any."""
+    listed = engine.get("/containers/json", all="true", filters={"label": [PLACEHOLDER]})
+    own = [entry for entry in listed if not services or entry["Labels"][SERVICE] in services]
+    for container in own:
         engine.raw("DELETE", f"/containers/{container['Id']}", {"v": "true"})
-    return bool(found)
+    return bool(own)
 
 
-def volumes_since(engine: Engine, since: float) -> list[Api]:
-    listed = engine.get("/volumes")["Volumes"] or ()
-    return [one for one in listed if is_plain(one) and epoch(one["CreatedAt"]) >= since]
+def is_of(item: Api, stacks: Collection[str]) -> bool:
+    stack = (item.get("Labels") or {}).get(STACK_LABEL, REGISTRY)
+    return stack in stacks if stacks else stack != REGISTRY
 
 
-def clean(engine: Engine, since: float) -> bool:
-    changed = remove_containers(engine)
-    for volume in volumes_since(engine, since):
-        if ASIDE.fullmatch(volume["Name"]) and folders.is_empty(volume["Mountpoint"]):
-            engine.delete(f"/volumes/{volume['Name']}")
-            changed = True
-    return changed
-
-
-def discard(engine: Engine, since: float) -> bool:
-    def stack_of(item: Api) -> str:
-        return str((item.get("Labels") or {}).get(STACK_LABEL, REGISTRY))
-
-    def containers() -> list[Api]:
+def vacate(engine: Engine, stacks: Collection[str]) -> None:
+    def is_vacant() -> bool:
         listed = engine.get("/containers/json", all="true")
-        return [one for one in listed if stack_of(one) != REGISTRY]
+        return not any(is_of(container, stacks) for container in listed)
 
+    if not wait_until(is_vacant, STOP_SECONDS, 1):
+        raise BackupError(f"the removed services still have containers after {STOP_SECONDS} s")
+
+
+def discard(engine: Engine, stacks: Collection[str], since: float) -> None:
     remove_containers(engine)
-    if not wait_until(lambda: not containers(), STOP_SECONDS, 1):
-        raise BackupError(f"the rehearsal's containers are still there after {STOP_SECONDS} s")
-    for volume in volumes_since(engine, since):
-        if stack_of(volume) != REGISTRY:
+    vacate(engine, stacks)
+    for volume in engine.get("/volumes")["Volumes"] or ():
+        # The saved copies of a rehearsal have what its tasks wrote.
+        is_copy = not stacks and saved_copies.LABEL in (volume.get("Labels") or {})
+        is_new = is_plain(volume) and epoch(volume["CreatedAt"]) >= since
+        if is_new and (is_copy or is_of(volume, stacks)):
             engine.delete(f"/volumes/{volume['Name']}")
-    return True
 
 
 def run(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
     state = params["state"]
-    if state in ("cleaned", "discarded"):
-        return {"changed": (clean if state == "cleaned" else discard)(engine, params["since"])}
+    if state == "vacated":
+        vacate(engine, params["stacks"])
+        return {"changed": False}
+    if state == "discarded":
+        discard(engine, params["stacks"], params["since"])
+        return {"changed": True}
     node = engine.get("/info")["Swarm"]["NodeID"]
-    volumes = [Volume(**one) for one in params["volumes"] if node in one["nodes"]]
+    volumes = [Volume(**entry) for entry in params["volumes"] if node in entry["nodes"]]
     if state == "found":
-        seen = {one.name: asdict(inspect(engine, one)) for one in volumes}
+        seen = {volume.name: asdict(inspect(engine, volume)) for volume in volumes}
         return {"changed": False, "seen": seen, "postgres": postgres_state(engine)}
-    remove_containers(engine)
-    dumps = [(service, one.name) for one in volumes if one.has_dump for service in one.services]
+    dumps = [(service, volume.name) for volume in volumes for service in volume.services]
+    removed = bool(dumps) and remove_containers(engine, dict(dumps))
+    if state == "cleaned":
+        return {"changed": removed}
     for service, name in dumps:
-        describe(engine, service, params["placeholders"][service], name, params["logins"])
+        describe(engine, service, params["loaders"][service], name, params["logins"])
     return {"changed": bool(dumps)}
 
 
@@ -223,17 +224,18 @@ def main() -> None:
         "username": {"type": "str", "required": True},
         "password": {"type": "str", "required": True, "no_log": True},
     }
-    states = ["found", "described", "cleaned", "discarded"]
+    states = ["found", "described", "cleaned", "vacated", "discarded"]
     module = AnsibleModule(
         argument_spec={
             "state": {"type": "str", "choices": states, "required": True},
             "volumes": {"type": "list", "elements": "dict", "default": []},
-            "placeholders": {"type": "dict", "default": {}, "no_log": True},
+            "stacks": {"type": "list", "elements": "str", "default": []},
+            "loaders": {"type": "dict", "default": {}, "no_log": True},
             "logins": {"type": "list", "elements": "dict", "default": [], "options": login},
             "since": {"type": "float"},
             **ENGINE_OPTIONS,
         },
-        required_if=[("state", one, ["since"]) for one in ("cleaned", "discarded")],
+        required_if=[("state", "discarded", ["since"])],
     )
     try:
         # A pull may stall, and deleting a volume takes as long as its files need.

@@ -9,7 +9,7 @@ module: _recovery_state
 short_description: "[PRIVATE] Record the progress of a recovery, and remove its services"
 description:
   - Runs on a manager. It removes services first, and then writes the record.
-  - The result has the C(record).
+  - The result has the C(record), and the stacks that have had a good release under C(released).
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private
   - monsterstack.swarm.engine
@@ -26,17 +26,19 @@ options:
     description: Begin a recovery. The record of a rehearsal keeps only its time.
     type: bool
     default: false
-  clear:
-    description: The stacks whose placeholders are removed.
+  reopen:
+    description: The stacks that lose their services, and await their data again.
     type: list
     elements: str
     default: []
   describe:
-    description: Return each C(ContainerSpec) under C(placeholders). It may have a password.
+    description: Return the C(nodes), and the services' C(loaders), which may have passwords.
     type: bool
     default: false
   discard:
-    description: Remove all stacks but the registry. The swarm must be a rehearsal.
+    description:
+      - Remove the stacks in O(reopen) with their records and secrets.
+      - Without O(reopen), remove all stacks but the registry. The swarm must be a rehearsal.
     type: bool
     default: false
 """
@@ -44,55 +46,101 @@ options:
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import time
+from collections.abc import Collection, Sequence
 from dataclasses import asdict
+from functools import partial
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.credential.plan import REGISTRY
 from ..module_utils.engine import recovery_record
-from ..module_utils.engine.client import ENGINE_OPTIONS, LOCK_LABEL, Engine, EngineError
+from ..module_utils.engine.client import (
+    ENGINE_OPTIONS,
+    LOCK_LABEL,
+    Engine,
+    EngineError,
+    stack_filter,
+)
 from ..module_utils.engine.host import STACK_LABEL
 from ..module_utils.engine.recovery_record import Record, is_placeholder
+from ..module_utils.model.api import Api
 from ..module_utils.model.run_labels import RUN_STACK, labels_of
+from ..module_utils.records.stored import current_record, read_records
+from ..module_utils.recovery.mounted import loader_of
 
 
 def read(engine: Engine) -> Record | None:
     return recovery_record.read(filter(None, [engine.find(f"/configs/{recovery_record.NAME}")]))
 
 
-def discard(engine: Engine) -> None:
-    """Remove the stacks' services, release records and secrets. Their networks can stay."""
-    for kind in ("services", "configs", "secrets"):
+def stack_of(item: Api) -> str:
+    """Return an object's stack, or "" for those of the registry and of no stack."""
+    labels = labels_of(item)
+    stack = labels.get(STACK_LABEL) or labels.get(RUN_STACK) or ""
+    return "" if stack == REGISTRY else str(stack)
+
+
+def remove(engine: Engine, kinds: Sequence[str], stacks: Collection[str] = ()) -> None:
+    """Remove objects of these stacks, or of all. Their networks and locks can stay."""
+    for kind in kinds:
         for item in engine.get(f"/{kind}"):
-            labels = labels_of(item)
-            stack = labels.get(STACK_LABEL) or labels.get(RUN_STACK)
-            if stack and stack != REGISTRY and LOCK_LABEL not in labels:
+            stack = stack_of(item)
+            if stack and (stack in stacks or not stacks) and LOCK_LABEL not in labels_of(item):
                 engine.delete(f"/{kind}/{item['ID']}")
 
 
-def run(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
-    record, changes, changed = read(engine), params["changes"], params["discard"]
-    if (params["discard"] or (params["anew"] and record)) and not (record and record.is_rehearsal):
+def released(engine: Engine, record: Record) -> list[str]:
+    return [
+        stack
+        for stack in record.ready
+        if current_record(read_records(engine.get("/configs", filters=stack_filter(stack))))
+    ]
+
+
+def check(engine: Engine, record: Record | None, params: dict[str, Any]) -> None:
+    """Raise EngineError unless the swarm is still as the plan has found it."""
+    ends_rehearsal = (params["discard"] and not params["reopen"]) or (params["anew"] and record)
+    if ends_rehearsal and not (record and record.is_rehearsal):
         raise EngineError(0, "another run has begun a real recovery here. Repeat this one.")
-    if params["discard"]:
-        discard(engine)
-    placeholders = {}
-    for service in filter(is_placeholder, engine.get("/services")):
-        spec = service["Spec"]
-        if labels_of(service)[STACK_LABEL] in params["clear"]:
-            engine.delete(f"/services/{service['ID']}")
-            changed = True
-        elif params["describe"]:
-            placeholders[spec["Name"]] = spec["TaskTemplate"]["ContainerSpec"]
+    if params["anew"] and not record:
+        running = sorted({stack_of(service) for service in engine.get("/services")} - {""})
+        if running:
+            raise EngineError(0, f"this cluster runs {', '.join(running)}, so it is not empty.")
+    elif not record and (params["changes"] or params["reopen"]):
+        raise EngineError(0, "this swarm has no record of a recovery.")
+    elif record and params["reopen"]:
+        live = {*record.done, *([] if params["discard"] else released(engine, record))}
+        if taken := sorted(live & {*params["reopen"]}):
+            raise EngineError(0, f"another run has released {', '.join(taken)}. Repeat this one.")
+
+
+def changed_record(record: Record, params: dict[str, Any]) -> Record:
     if params["anew"]:
-        # A volume's time has whole seconds.
-        began = record.began if record else int(time.time())
-        changes = {**changes, "began": began, "replaces": bool(record)}
-    if changes:
-        changed |= recovery_record.store(engine, params["project"], changes, params["anew"])
+        now = int(time.time())  # a volume's time has whole seconds
+        record = Record(began=record.began or now, since=now, replaces=bool(record.began))
+    return record.reopened(params["reopen"]).merged(params["changes"])
+
+
+def run(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
+    check(engine, read(engine), params)
+    changed = bool(params["discard"] or params["reopen"])
+    if changed:
+        kinds = ["services", *(["configs", "secrets"] if params["discard"] else [])]
+        remove(engine, kinds, params["reopen"])
+    if params["changes"] or params["reopen"]:
+        # An interrupted recovery of version 1 has left these.
+        for service in filter(is_placeholder, engine.get("/services")):
+            engine.delete(f"/services/{service['ID']}")
+        change = partial(changed_record, params=params)
+        changed |= recovery_record.store(engine, params["project"], change)
     record = read(engine) or Record()
-    return {"changed": changed, "record": asdict(record), "placeholders": placeholders}
+    result = {"changed": changed, "record": asdict(record), "released": released(engine, record)}
+    if not params["describe"]:
+        return result
+    specs = [service["Spec"] for service in engine.get("/services")]
+    loaders = {spec["Name"]: loader_of(spec) for spec in specs}
+    return {**result, "nodes": engine.get("/nodes"), "loaders": loaders}
 
 
 def main() -> None:
@@ -101,7 +149,7 @@ def main() -> None:
             "project": {"type": "str", "default": ""},
             "changes": {"type": "dict", "default": {}},
             "anew": {"type": "bool", "default": False},
-            "clear": {"type": "list", "elements": "str", "default": []},
+            "reopen": {"type": "list", "elements": "str", "default": []},
             "describe": {"type": "bool", "default": False},
             "discard": {"type": "bool", "default": False},
             **ENGINE_OPTIONS,

@@ -22,8 +22,9 @@ options:
       - V(staged) fills the scratch volumes.
       - V(replaced) moves the present data aside and the staged data in. No container may use it.
       - V(discarded) removes the scratch volumes and the tar files.
+      - V(filled) does these three for one volume after the other, where no service has to stop.
     type: str
-    choices: [found, staged, replaced, discarded]
+    choices: [found, staged, replaced, discarded, filled]
     required: true
   volumes:
     description: The volumes to restore on this node.
@@ -53,6 +54,9 @@ options:
       create:
         description: The engine's request that creates the volume, if this node lacks it.
         type: dict
+      restored:
+        description: The time of its last restore. V(filled) skips it if there is a later one.
+        type: float
   folder:
     description: The folder with the tar files.
     type: path
@@ -85,6 +89,10 @@ binds:
   returned: with V(found)
   type: list
   elements: dict
+node_id:
+  description: The node's ID. Its name in the swarm is C(hostname).
+  returned: with V(found)
+  type: str
 network:
   description: The source of each mounted network file system, by its mount point.
   returned: with V(found)
@@ -362,11 +370,38 @@ def replace(engine: Engine, wanted: Api) -> None:
         engine.delete(f"/volumes/{wanted['aside']}")
 
 
+def fill(engine: Engine, wanted: Api, tar_folder: Path) -> None:
+    """Stage and replace a volume, unless another stack that mounts it has just done so."""
+    name = wanted["name"]
+    with node_program.LOCK.with_suffix(".fill").open("w") as turn:
+        fcntl.flock(turn, fcntl.LOCK_EX)
+        last = found(engine)["volumes"].get(name, {}).get("restored") or {"time": 0}
+        if wanted["restored"] is not None and last["time"] > wanted["restored"]:
+            return
+        try:
+            stage(engine, wanted, tar_folder)
+            replace_alone(engine, wanted)
+        finally:
+            remove_scratch(engine, name)
+        aside = engine.find(f"/volumes/{wanted['aside']}")
+        if aside and folders.is_empty(aside["Mountpoint"]):
+            engine.delete(f"/volumes/{wanted['aside']}")
+
+
+def replace_alone(engine: Engine, wanted: Api) -> None:
+    """Replace a volume's data while no backup runs."""
+    with node_program.LOCK.open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        replace(engine, wanted)
+
+
 def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     state, volumes = module.params["state"], module.params["volumes"]
     folder = Path(module.params["folder"])
     if state == "found":
-        return {"changed": False, **found(engine)}
+        info = engine.get("/info")
+        node = {"node_id": info["Swarm"]["NodeID"], "hostname": info.get("Name", "")}
+        return {"changed": False, **node, **found(engine)}
     for wanted in [] if module.check_mode else volumes:
         try:
             if state == "staged":
@@ -375,9 +410,10 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
                 stage(engine, wanted, folder, module.params["program"])
             elif state == "replaced":
                 progress.event(f"moving the new data into {wanted['name']}")
-                with node_program.LOCK.open("w") as lock:
-                    fcntl.flock(lock, fcntl.LOCK_EX)
-                    replace(engine, wanted)
+                replace_alone(engine, wanted)
+            elif state == "filled":
+                progress.event(f"restoring {wanted['name']}")
+                fill(engine, wanted, folder)
             else:
                 remove_scratch(engine, wanted["name"])
                 if wanted["file"]:
@@ -398,7 +434,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             else bound_folder(engine.find(f"/volumes/{name}") or {})
         ):
             commands.run(["timeout", "-s", "KILL", STORAGE_SECONDS, "ls", shared])
-    return {"changed": state == "replaced" and bool(volumes)}
+    return {"changed": state in ("replaced", "filled") and bool(volumes)}
 
 
 def main() -> None:
@@ -406,7 +442,7 @@ def main() -> None:
         argument_spec={
             "state": {
                 "type": "str",
-                "choices": ["found", "staged", "replaced", "discarded"],
+                "choices": ["found", "staged", "replaced", "discarded", "filled"],
                 "required": True,
             },
             "volumes": {
@@ -420,6 +456,7 @@ def main() -> None:
                     "imported": {"type": "str"},
                     "aside": {"type": "str", "required": True},
                     "create": {"type": "dict"},
+                    "restored": {"type": "float"},
                 },
             },
             "folder": {"type": "path", "default": "/var/lib/monsterstack-swarm-archive"},

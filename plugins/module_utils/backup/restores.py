@@ -15,7 +15,6 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..engine.recovery_record import is_placeholder
 from ..model import stopped
 from ..model.api import Api
 from ..model.task_presence import is_there
@@ -125,8 +124,6 @@ def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api])
                     "create": create if mounts.masked(mount.options) == mount.options else None,
                 },
             )
-            if is_placeholder(service):
-                entry.setdefault("placeholders", []).append(spec["Name"])
             entry["users"].append(
                 {
                     "stacks": [spec["Labels"].get(STACK, "")],
@@ -137,7 +134,7 @@ def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api])
                     "read_only": mount.read_only,
                 }
             )
-    return {name: _used_by(entry, entry["users"]) for name, entry in found.items()}
+    return {name: used_by(entry, entry["users"]) for name, entry in found.items()}
 
 
 def active(services: Iterable[Api], tasks: Sequence[Api]) -> dict[str, dict[str, bool]]:
@@ -152,7 +149,7 @@ def active(services: Iterable[Api], tasks: Sequence[Api]) -> dict[str, dict[str,
     return found
 
 
-def _used_by(entry: Api, users: Sequence[Api]) -> dict[str, Any]:
+def used_by(entry: Api, users: Sequence[Api]) -> dict[str, Any]:
     """Return an entry of `mounted` as if only these services mounted it."""
     merged = {key: sorted({one for user in users for one in user[key]}) for key in MERGED}
     return {**entry, **merged, "users": list(users)}
@@ -168,6 +165,12 @@ class Node:
     volumes: Mapping[str, Api]
     binds: Sequence[Api] = ()
     network: Mapping[str, str] = field(default_factory=dict)
+
+    @classmethod
+    def of(cls, name: str, found: Api) -> Node:
+        """Read a host's result of the state `found`."""
+        keys = ("hostname", "node_id", "volumes", "binds", "network")
+        return cls(name, *(found[key] for key in keys))
 
     def origin(self, path: str) -> tuple[str, str]:
         """Return (node, path) for a local path, or ("", source) on a network file system."""
@@ -208,6 +211,33 @@ class Plan:
     first: list[str] = field(default_factory=list)
     lines: list[str] = field(default_factory=list)
     errors: list[str] = field(default_factory=list)
+
+
+def request_of(listed: Api, choice: Api) -> Request:
+    """Return a request without a stack, from _volume_backup_info and the extra variables."""
+    return Request(
+        stack="",
+        stamp=time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()),
+        snapshot=choice.get("snapshot", ""),
+        from_cluster=choice.get("from_cluster", ""),
+        founded=listed["founded"],
+        cluster=listed.get("cluster", ""),
+        joined=listed.get("joined", 0),
+    )
+
+
+def sources_of(snapshots: Sequence[Api]) -> list[Source]:
+    """Read the result `snapshots` of _volume_backup_info."""
+    return [
+        Source(
+            **{key: snapshot[key] for key in ("id", "volume", "host", "time", "used")},
+            stack=snapshot.get("stack", ""),
+            path=snapshot.get("path", ""),
+            is_dump=bool(snapshot.get("dump")),
+            **{key: snapshot[key] for key in LINEAGE if key in snapshot},
+        )
+        for snapshot in snapshots
+    ]
 
 
 def archived(archives: Sequence[Api]) -> list[Source]:
@@ -275,7 +305,7 @@ def plan(
         elif any(own[one].get("path") == name and copies[one] for one in chosen if one != name):
             continue  # the path is restored with the volume that is bound to it
         elif copies[name]:
-            volume = {**own[name], "others": _others(path, volumes)}
+            volume = {**own[name], "others": users_of_path(path, volumes)}
             result.start += [s for one in (volume, *volume["others"]) for s in one["interrupted"]]
             if any(one.is_dump for one in copies[name]):
                 result.first += volume["services"]
@@ -283,7 +313,7 @@ def plan(
             _plan_volume(result, request, name, volume, nodes, copies[name])
         elif not by_id:
             result.lines.append(f"{name}: there is no backup of it, so it stays as it is.")
-    idle = {name for one in volumes.values() for name in one.get("placeholders", ())}
+    idle = {name for one in volumes.values() if one.get("is_idle") for name in one["services"]}
     result.stop = sorted(set(result.stop) - idle)
     result.start = sorted({*result.start, *result.stop})
     if result.stop:
@@ -333,14 +363,14 @@ def _of_stack(
         users = [one for one in entry["users"] if stack in one["stacks"]]
         writes = not all(one["read_only"] for one in users)
         if users and (writes or name == asked) and not mounts.SYSTEM.fullmatch(name):
-            own[name] = view = _used_by(entry, users)
+            own[name] = view = used_by(entry, users)
             for source in sources:
                 if writes and source.stack == stack and mounts.is_within(source.volume, name):
                     own.setdefault(source.volume, {**view, "path": source.volume})
     return own
 
 
-def _others(path: str, volumes: Mapping[str, Api]) -> list[Api]:
+def users_of_path(path: str, volumes: Mapping[str, Api]) -> list[Api]:
     """Return the services of all stacks that mount a host path in any way."""
     return [
         user
@@ -423,7 +453,7 @@ def _plan_volume(
         ids = {one.node_id for one in sharing}
         near = [one for one in volume["others"] if ids & set(one["running"] or one["eligible"])]
         result.stop += [service for one in near for service in one["services"]]
-        present = "Any" if volume.get("placeholders") else "Its"
+        present = "Any" if volume.get("is_idle") else "Its"
         result.lines.append(
             f"{name} on {node.name} gets {source}. {present} present data is kept there as {aside}."
         )
@@ -462,7 +492,7 @@ def _targets(volume: Api, name: str, nodes: Sequence[Node], copies: Sequence[Sou
     if volume["running"] and not volume["remote"]:
         return running if len(running) == len(volume["running"]) else []
     # A recovery cannot know where tasks will run, so each node gets back the copy that it had.
-    hosts = {one.host for one in copies} if volume.get("placeholders") else ()
+    hosts = {one.host for one in copies} if volume.get("is_idle") else ()
     homes = [one for one in nodes if one.node_id in volume["eligible"] and one.hostname in hosts]
     if len(homes) > 1 and not volume["remote"]:
         return homes
@@ -499,20 +529,6 @@ def plan_from_results(
         )
         for name, info in hosts.items()
     ]
-    sources = [
-        Source(
-            snapshot["id"],
-            snapshot["volume"],
-            snapshot["host"],
-            snapshot["time"],
-            snapshot["used"],
-            stack=snapshot.get("stack", ""),
-            path=snapshot.get("path", ""),
-            is_dump=bool(snapshot.get("dump")),
-            **{key: snapshot[key] for key in LINEAGE if key in snapshot},
-        )
-        for snapshot in snapshots
-    ]
-    sources += archived(archives)
+    sources = [*sources_of(snapshots), *archived(archives)]
     # Not asdict: it cannot copy the lists and dictionaries that Ansible passes in.
     return vars(planner(Request(**request), volumes, nodes, sources))

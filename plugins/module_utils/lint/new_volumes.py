@@ -31,7 +31,7 @@ class NewVolumes:
 
 
 def _is_new(release: Release, service: Service, mount: Mount) -> bool:
-    """Whether no task has had a volume. A recovery's placeholders mount it without a task."""
+    """Whether no task has had a volume. A service without replicas mounts it without one."""
     if not mount.is_plain or mount.read_only or mount.external:
         return False
     with_tasks = (running for running in release.cluster.running.values() if running.ran)

@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ..credential.plan import REGISTRY
 from ..engine.recovery_record import Record
@@ -27,7 +28,11 @@ TAKES_OVER = (
     "This swarm takes over the backups. If the old server still runs, whatever it accepts after "
     "its last backup is lost."
 )
-PLACEHOLDERS = "placeholders"  # the value of release_do that deploys them
+RECOVERY = "stack_recovery"  # the input of the role stack that tells a further run its part
+SOURCES = ("snapshot", "from_cluster")
+CHOOSING = (*SOURCES, "existing")
+WAKE = "ansible-playbook site.yml --skip-tags stack,volume_backup"
+RESTORE = "ansible-playbook playbooks/volume_restore.yml"
 
 
 class RecoveryError(Exception):
@@ -36,10 +41,18 @@ class RecoveryError(Exception):
 
 @dataclass(frozen=True)
 class Swarm:
-    """`running` are the stacks with services, without the registry and placeholders."""
+    """`running` are the stacks with services, without the registry and placeholders. Those in
+    `released` have had a good release here.
+
+    The nodes in `unread` are in a swarm whose services no manager has listed. Those in `read_only`
+    have the backup program without its timers.
+    """
 
     record: Record | None = None
     running: Collection[str] = ()
+    released: Collection[str] = ()
+    unread: Sequence[str] = ()
+    read_only: Sequence[str] = ()
 
     @classmethod
     def of(cls, facts: Api) -> Swarm:
@@ -53,11 +66,21 @@ class Swarm:
         ]
         return cls(Record.of(fact) if fact else None, sorted(running))
 
-    def obstacle(self, stack: str, deploys_placeholders: bool) -> str:
+    @classmethod
+    def of_nodes(cls, nodes: Mapping[str, Api]) -> Swarm:
+        """Read all nodes' results of host_info, with the managers first."""
+        listing = next((facts for facts in nodes.values() if "ports" in facts), {})
+        states = {name: facts.get("swarm", {}).get("state") for name, facts in nodes.items()}
+        members = [name for name, state in states.items() if state not in (None, "inactive")]
+        read_only = [
+            name
+            for name, facts in nodes.items()
+            if (facts.get("protections") or {}).get("volume_backup_read_only", {}).get("value")
+        ]
+        return replace(cls.of(listing), unread=[] if listing else members, read_only=read_only)
+
+    def obstacle(self, stack: str) -> str:
         """Return why a stack must not be released now, or an empty text."""
-        if deploys_placeholders:
-            is_due = self.record and stack not in (*self.record.ready, *self.running)
-            return "" if is_due else "it is not being recovered, or another run has recovered it"
         is_early = self.record and self.record.awaits_data(stack) and stack not in self.running
         return "its data is not back yet, so it would start empty" if is_early else ""
 
@@ -65,7 +88,10 @@ class Swarm:
 @dataclass(frozen=True)
 class Request:
     """A project's `stacks` and the extra variables. `postgres` is the repository of the bundled
-    PostgreSQL, or None if the project does not list it."""
+    PostgreSQL, or None if the project does not list it.
+
+    `instances` are further instances of a stack, such as staging. `choice` is from `choice_of`.
+    """
 
     stacks: Sequence[str]
     is_guest: bool = False
@@ -74,6 +100,9 @@ class Request:
     is_rehearsal: bool = False
     discards: bool = False
     without: Collection[str] = ()
+    instances: Collection[str] = ()
+    choice: Mapping[str, str] = field(default_factory=dict)
+    writes_backups: bool = True
 
 
 @dataclass(frozen=True)
@@ -84,11 +113,20 @@ class Plan:
     lines: list[str]
     creates: bool = False  # the cluster and the record
     discards: bool = False  # the stacks and volumes of a rehearsal
+    reopens: list[str] = field(default_factory=list)  # they get other snapshots than before
     opens: bool = False  # the repository, for reading
+    retries_postgres: bool = False  # an earlier attempt may have left an empty one
     postgres: bool = False
-    restores: list[str] = field(default_factory=list)
     takes_over: bool = False
+    restores: list[str] = field(default_factory=list)  # as a part of their releases
     releases: list[str] = field(default_factory=list)
+    waves: list[list[str]] = field(default_factory=list)  # the releases, one group after the other
+
+
+def choice_of(variables: Mapping[str, object]) -> dict[str, str]:
+    """Return the extra variables that choose the data, without those that have their defaults."""
+    given = {name: str(variables.get(name) or "") for name in CHOOSING}
+    return {name: text for name, text in given.items() if text not in ("", "latest")}
 
 
 def plan(swarm: Swarm, request: Request) -> Plan:
@@ -96,35 +134,98 @@ def plan(swarm: Swarm, request: Request) -> Plan:
     _check_swarm(swarm, request)
     _check_request(request)
     discards = bool(swarm.record and swarm.record.is_rehearsal and request.discards)
-    record = (not discards and swarm.record) or Record()
+    swarm = Swarm(Record()) if discards else swarm
+    record = swarm.record or Record()
     # Never touch a stack that somebody has deployed in another way.
-    foreign = set() if discards else set(swarm.running) - set(record.ready)
+    foreign = set(swarm.running) - set(record.ready)
     shared = (POSTGRES, EDGE) if request.is_guest else (POSTGRES,) * (request.postgres is not None)
     stacks = [name for name in request.stacks if name not in shared]
     releases = [name for name in stacks if name not in (*record.done, *foreign)]
     has_postgres = request.postgres is not None and not request.is_guest
     postgres = has_postgres and POSTGRES not in record.done
     has_work = bool(releases or postgres)
+    differing = [name for name in stacks if _has_other_data(record, request, name)]
+    reopens = [name for name in differing if name in releases and name not in swarm.released]
+    awaiting = [name for name in releases if name in reopens or name not in record.ready]
+    restores = [name for name in awaiting if name not in request.without]
+    live = [name for name in differing if name not in reopens and name != EDGE]
+    remarks = [_keeps_data(name, request.choice) for name in live]
+    if remarks and not set(restores) - {EDGE}:
+        raise RecoveryError("\n".join(remarks))
+    lacks_timers = bool(swarm.read_only) and request.writes_backups
+    takes_over = (has_work or lacks_timers) and not (request.is_guest or request.is_rehearsal)
+    waves = _waves(releases, request)
+    order = [POSTGRES] * postgres + [name for wave in waves for name in wave]
     return Plan(
         stacks=stacks,
-        lines=_lines(request, [POSTGRES] * postgres + releases, discards),
+        lines=[*_lines(request, order, discards, takes_over), *map(_again, reopens), *remarks],
         creates=swarm.record is None,
         discards=discards,
-        opens=has_work and not (request.is_guest or record.is_open),
+        reopens=reopens,
+        opens=not request.is_guest and bool(restores or (has_work and not record.is_open)),
+        retries_postgres=postgres and _may_renew_postgres(swarm, request),
         postgres=postgres,
-        restores=[name for name in releases if name not in (*record.ready, *request.without)],
-        takes_over=has_work and not (request.is_guest or request.is_rehearsal),
+        takes_over=takes_over,
+        restores=restores,
         releases=releases,
+        waves=waves,
+    )
+
+
+def _has_other_data(record: Record, request: Request, stack: str) -> bool:
+    """Whether a stack has its data back, but not the data that the request names."""
+    wanted = set(request.choice.items()) - {("existing", "keep")}
+    is_filled = stack in record.ready and stack not in request.without
+    return is_filled and not wanted <= set(record.choice_of(stack).items())
+
+
+def _may_renew_postgres(swarm: Swarm, request: Request) -> bool:
+    """Whether this recovery has released PostgreSQL, and no application can have used it."""
+    is_released = bool(swarm.record and POSTGRES in swarm.record.ready)
+    is_unused = set(swarm.running) <= {POSTGRES, EDGE}
+    return is_released and is_unused and POSTGRES not in request.without
+
+
+def _waves(releases: Sequence[str], request: Request) -> list[list[str]]:
+    """The edge comes first, so that clients get a 503 while they wait, and production is next."""
+    others = [name for name in releases if name != EDGE]
+    waves = [
+        [name for name in releases if name == EDGE],
+        [name for name in others if name not in request.instances],
+        [name for name in others if name in request.instances],
+    ]
+    return [wave for wave in waves if wave]
+
+
+def _keeps_data(stack: str, choice: Mapping[str, str]) -> str:
+    options = "".join(
+        f" -e {name}={shlex.quote(choice[name])}" for name in SOURCES if name in choice
+    )
+    return (
+        f"{stack} is recovered and released, so it keeps its data. To replace that data: "
+        f"{RESTORE} -e stack={stack}{options}"
+    )
+
+
+def _again(stack: str) -> str:
+    return (
+        f"{stack} has had no good release yet. Its services are removed, and its data is set aside."
     )
 
 
 def _check_swarm(swarm: Swarm, request: Request) -> None:
     record = swarm.record
+    if swarm.unread:
+        raise RecoveryError(
+            f"{', '.join(swarm.unread)}: a swarm's state is on the disk, and no manager can tell "
+            "what runs there, so it may be production. Check the inventory's addresses. To start "
+            f"and unlock the engines, which brings their stacks back: {WAKE}"
+        )
     if record is None and swarm.running:
         raise RecoveryError(
             f"This cluster runs {', '.join(swarm.running)}, and a recovery needs empty servers. "
-            "Check the inventory's addresses. To replace a stack's data here: ansible-playbook "
-            "playbooks/volume_restore.yml -e stack=NAME"
+            "Check the inventory's addresses. To replace a stack's data here: "
+            f"{RESTORE} -e stack=NAME"
         )
     if request.is_guest and (not (record and record.is_open) or request.discards):
         raise RecoveryError(
@@ -163,11 +264,13 @@ def _check_request(request: Request) -> None:
         )
 
 
-def _lines(request: Request, work: Sequence[str], discards: bool) -> list[str]:
+def _lines(request: Request, work: Sequence[str], discards: bool, takes_over: bool) -> list[str]:
     lines = [SECRETS, LIMITS] if request.is_rehearsal else []
+    if takes_over and not work:
+        return ["This project is recovered already, but its backups are off. They are turned on."]
     if not work:
         return [*lines, "This project is recovered already, so nothing changes."]
-    lines += [] if request.is_rehearsal or request.is_guest else [TAKES_OVER]
+    lines += [TAKES_OVER] * takes_over
     lines += ["The earlier rehearsal's stacks and volumes are deleted first."] * discards
     return [*lines, f"To recover: {', '.join(work)}. No stack starts before its data is back."]
 

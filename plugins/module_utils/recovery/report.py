@@ -41,7 +41,7 @@ def items(
     times, found = {one["id"]: one["time"] for one in snapshots}, []
     for volume in volumes:
         marks = seen.get(volume.name, {}).values()
-        sources = sorted({one.source for one in marks if one.is_restored(record)})
+        sources = sorted({one.source for one in marks if one.is_own(record.start)})
         found += [Item(volume.stack, volume.name, RESTORED, times.get(one), one) for one in sources]
         state = NOT_RESTORED if volume.has_backup else NO_BACKUP
         found += [] if sources else [Item(volume.stack, volume.name, state)]
@@ -63,17 +63,24 @@ def waiting(
     return {stack: newest.get(stack) for stack in sorted({*record.backed_up, *users} - here)}
 
 
+def _age(time: int | None, now: float) -> str:
+    return "" if time is None else f"{span(now - time)} old ({shown_time(time)} UTC)"
+
+
+def table(found: Sequence[Item], now: float) -> list[str]:
+    return table_lines(
+        [[item.stack, item.name, item.state, _age(item.time, now)] for item in found]
+    )
+
+
 def lines(
     record: Record, found: Sequence[Item], others: Mapping[str, int | None], now: float
 ) -> list[str]:
-    def age(time: int | None) -> str:
-        return "" if time is None else f"{span(now - time)} old ({shown_time(time)} UTC)"
-
-    result = table_lines([[one.stack, one.name, one.state, age(one.time)] for one in found])
+    result = table(found, now)
     if others:
         option = " -e rehearsal=true" if record.is_rehearsal else ""
         result.append("These stacks have backups, and are of other projects or were removed:")
-        result += table_lines([[f"  {stack}", age(time)] for stack, time in others.items()])
+        result += table_lines([[f"  {stack}", _age(time, now)] for stack, time in others.items()])
         result.append(f"In each other project, run: {COMMAND}{option}")
     if record.is_rehearsal:
         return [*result, "This swarm stays a rehearsal, and makes no backups."]

@@ -37,7 +37,7 @@ def plan(
     name = backup_name(request.stack)
     is_mounted = f"{request.stack}_{request.volume}" in volumes
     if request.volume in (BACKUP, name) and not is_mounted:
-        return _plan_copies(request, nodes, [source for source in sources if source.volume == name])
+        return plan_copies(request, nodes, sources)
     result = restores.plan(request, volumes, nodes, sources)
     if not request.volume:
         backed_up = (source.volume for source in sources)
@@ -54,9 +54,11 @@ def _newest(request: Request, sources: Sequence[Source]) -> list[Source]:
     return list((by_node or {(s.cluster, s.host): s for s in allowed}).values())
 
 
-def _plan_copies(request: Request, nodes: Sequence[Node], sources: Sequence[Source]) -> Plan:
+def plan_copies(request: Request, nodes: Sequence[Node], sources: Sequence[Source]) -> Plan:
+    """Plan the restore of a stack's files as saved copies, which no service mounts."""
     result = Plan()
-    for source in _newest(request, sources):
+    own = [source for source in sources if source.volume == backup_name(request.stack)]
+    for source in _newest(request, own):
         node = next((node for node in nodes if node.hostname == source.host), nodes[0])
         name = f"{source.volume}.{source.id[:8]}"
         if node.volumes.get(name, {}).get("restored") and not request.again:

@@ -13,12 +13,14 @@ from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.recovery.plan import rehearsed
 from ..runtime.variables import Variables
 
-# A rehearsal must not alert anyone, or hide that production is down. The private CA signs all of
-# its names, because the user's certificates may lack those that production orders.
+# A rehearsal must not alert anyone, hide that production is down, or take its clients. The private
+# CA signs all of its names, because the user's certificates may lack those that production
+# orders.
 EMPTIED: Mapping[str, object] = {
     "edge_certificates": [],
     "monitoring_heartbeat": "",
     "monitoring_receivers": {},
+    "virtual_address": [],
 }
 
 

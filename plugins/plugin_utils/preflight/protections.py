@@ -34,6 +34,7 @@ from ...module_utils.stackfile import objects
 from ...module_utils.stackfile.definition import FILE
 from ...module_utils.stackfile.definition_data import Definition
 from .. import _compat
+from ..backup import rehearsal
 from ..backup.setup import FOR_POSTGRES
 from ..databases import postgres
 from ..release import stack_reader
@@ -134,6 +135,8 @@ class Protections:
             record = recoveries.swarm_of(context).record
             if record and record.only_reads:
                 return False  # the recovery has set it, and no checkout can change it
+        if protection.setting == "virtual_address" and rehearsal.is_on(values):
+            return False
         if part in BUNDLED:
             stack = context.stacks.get(part)
             if not (releases and stack) or stack["unread"]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from ...module_utils.model.check_names import skipped
 from ...module_utils.model.findings import Finding, error, warning
 from ...module_utils.model.run import flag
-from ...module_utils.recovery.plan import COMMAND, LIMITS, PLACEHOLDERS, Swarm
+from ...module_utils.recovery.plan import COMMAND, LIMITS, RECOVERY, Swarm
 from ..runtime.tags import selects
 from .context import Context
 from .skip_checks import skip_checks
@@ -16,24 +16,28 @@ CHECK = "stack-recovery"
 
 
 def swarm_of(context: Context) -> Swarm:
-    """Read the facts of the first manager that has listed its services."""
-    seen = map(context.hosts.facts, context.run.managers)
-    return Swarm.of(next((facts for facts in seen if "ports" in facts), {}))
+    return Swarm.of_nodes({name: context.hosts.facts(name) for name in context.run.nodes})
+
+
+def in_order(context: Context, stacks: list[str]) -> list[str]:
+    """Return the stacks that site.yml releases: all, or those that recover.yml has chosen."""
+    waves = context.values.get(RECOVERY, {}).get("waves")
+    return [name for wave in waves for name in wave] if waves and stacks else stacks
 
 
 def findings(context: Context) -> list[Finding]:
     values, swarm = context.values, swarm_of(context)
-    deploys_placeholders = values.get("release_do") == PLACEHOLDERS
-    if not (swarm.record or deploys_placeholders) or "several_stacks" in context.hosts.groups:
+    if not swarm.record or "several_stacks" in context.hosts.groups:
         return []  # preflight has checked several stacks at once
     if not (flag(values, "survey_release") and selects("stack", (), values)):
         return []
     is_rehearsal = bool(swarm.record and swarm.record.is_rehearsal)
     command = f"{COMMAND} -e rehearsal=true" if is_rehearsal else COMMAND
+    restored = values.get(RECOVERY, {}).get("restores", ())
     found = [
         error(f"stack {stack}", text, f"Run: {command}", CHECK)
-        for stack in context.stacks
-        if (text := swarm.obstacle(stack, deploys_placeholders))
+        for stack in in_order(context, list(context.stacks))
+        if stack not in restored and (text := swarm.obstacle(stack))
     ]
     # The further runs of recover.yml get its extra variable, and it has said this already.
     if is_rehearsal and not flag(values, "rehearsal"):

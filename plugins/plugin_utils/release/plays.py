@@ -39,6 +39,7 @@ class ReleasePlays:
     usual_strategy: str = "linear"
     only_lints: bool = False
     rolls_back: bool = False
+    waves: Sequence[Sequence[str]] = ()  # the stacks of a recovery, in the order of their releases
 
     @property
     def stack_hosts(self) -> str:
@@ -48,6 +49,8 @@ class ReleasePlays:
     @property
     def serial(self) -> list[int | str]:
         """The batches of those hosts. A stack that the others depend on is released first."""
+        if self.waves:
+            return [len(wave) for wave in self.waves]
         return [1, "100%"] if "first_stack_alone" in self.groups else ["100%"]
 
     @property

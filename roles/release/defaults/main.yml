@@ -1,6 +1,5 @@
 ---
 # release: supply the images and deploy. lint: only plan. adopt: record a stack that another tool deployed.
-# placeholders: deploy services without tasks, so that a recovery can restore their volumes.
 release_do: release
 # Run the availability probe. -e probe=true and -e probe=false override this.
 release_probe: false

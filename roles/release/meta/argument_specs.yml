@@ -7,9 +7,9 @@ argument_specs:
     options:
       release_do:
         type: str
-        choices: [release, lint, adopt, placeholders]
+        choices: [release, lint, adopt]
         default: release
-        description: Whether to release the stack, lint its plan, record the running stack as a release, or prepare its recovery.
+        description: Whether to release the stack, lint its plan, or record the running stack as a release.
       release_probe:
         type: bool
         default: false

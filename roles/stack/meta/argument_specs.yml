@@ -204,6 +204,14 @@ argument_specs:
         type: int
         default: 0
         description: The number of the CI pipeline that releases, or 0. It is rejected after a release by a higher one, unless O(stack_force=true).
+      stack_recovery:
+        type: dict
+        default: {}
+        description: Set by C(recover.yml). The release of a stack under C(restores) restores its data first.
+      stack_fill:
+        type: dict
+        default: {}
+        description: The volumes that C(fill.yml) restores, and their hosts.
       stack_registries:
         type: list
         elements: str

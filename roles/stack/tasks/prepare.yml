@@ -9,6 +9,10 @@
   ansible.builtin.include_tasks: inspect.yml
   when: stack_plan.work.inspect.inspects
 
+- name: Prepare | Restore the data of a recovery
+  ansible.builtin.include_tasks: recover.yml
+  when: stack_plan.work.stack in stack_recovery.restores | default([])
+
 - name: Prepare | Save a copy of the data outside volumes
   monsterstack.swarm._container_save:
     tasks: "{{ item.tasks }}"

@@ -20,7 +20,7 @@
     shared_storage_nodes: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes, known_to='nodes') }}"
     shared_storage_host_info: "{{ survey_host }}"
     shared_storage_force: "{{ 'shared-storage' in __run.skipped }}"
-    virtual_address_addresses: "{{ virtual_address | default([]) }}"
+    virtual_address_addresses: "{{ __virtual_addresses }}"
     virtual_address_host_info: "{{ survey_host }}"
     virtual_address_nodes: "{{ __cluster.edge_addresses }}"
     volume_backup_host_info: "{{ survey_host }}"

@@ -29,7 +29,7 @@ MOUNTS = [Mount("volume", "shop_files", "/files")]
 CASES = {
     "a new service": ({}, True),
     "a new mount": ({"running": Running(ran=["w1"])}, True),
-    "a recovery's placeholder": ({"running": Running(MOUNTS, replicas=0)}, True),
+    "a service without replicas": ({"running": Running(MOUNTS, replicas=0)}, True),
     "a volume in use": ({"running": Running(MOUNTS, ran=["w1"])}, False),
     "a volume with files": ({"probe": {"shop_files": {"empty": False}}}, False),
     "a read-only mount": ({"mount": "files:/files:ro"}, False),

@@ -1,15 +1,14 @@
 """The decisions of recover.yml: its plan, the volumes that it restores, and its report."""
 
 import json
-import re
+import os
 import shutil
 import subprocess
+import time
 from dataclasses import asdict, replace
 
 import pytest
-import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import restores
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import recovery_record
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.recovery_record import (
     Record,
@@ -23,19 +22,19 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery import
 from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery import (
     report as recovery_report,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery.data import (
-    Existing,
-    Seen,
-    Volume,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery.data import Seen, Volume
+from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery.database import (
+    Member,
+    Origin,
+    origin_of,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery.plan import (
     RecoveryError,
     Request,
     Swarm,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import placeholders
 from ansible_collections.monsterstack.swarm.plugins.modules import _recovery_data
-from tests.unit.playing import PROJECT, needs_client
+from tests.unit.machines import machine
 
 OWN, ALL = ["shop", "edge"], ["edge", "postgres", "shop"]
 OWNER = Request([*OWN, "postgres"], postgres="s3://host/bucket/postgres")
@@ -45,7 +44,34 @@ DONE = replace(BEGUN, is_open=True, ready=ALL, done=ALL)
 REHEARSED = replace(DONE, is_rehearsal=True)
 EVERYTHING = {"opens": True, "postgres": True, "restores": OWN, "releases": OWN}
 REAL = {**EVERYTHING, "takes_over": True}
+FAILED = replace(DONE, done=["postgres"])
+MONDAY = replace(OWNER, choice={"snapshot": "2026-11-23"})
+FROM_MONDAY = {"shop": {"choice": MONDAY.choice, "volumes": []}}
 PLANS = {
+    "another snapshot after a failed release": (
+        Swarm(FAILED, ALL, released=["edge"]),
+        MONDAY,
+        {"reopens": ["shop"], "opens": True, "takes_over": True}
+        | {"restores": ["shop"], "releases": OWN},
+    ),
+    "the same snapshot after a failed release": (
+        Swarm(replace(FAILED, filled=FROM_MONDAY), ALL, released=["edge"]),
+        MONDAY,
+        {"takes_over": True, "releases": OWN},
+    ),
+    "done, with the same snapshot": (Swarm(replace(DONE, filled=FROM_MONDAY), ALL), MONDAY, {}),
+    "done, with existing=keep": (Swarm(DONE, ALL), replace(OWNER, choice={"existing": "keep"}), {}),
+    "done, without timers": (Swarm(DONE, ALL, read_only=["m1"]), OWNER, {"takes_over": True}),
+    "done, read-only on purpose": (
+        Swarm(DONE, ALL, read_only=["m1"]),
+        replace(OWNER, writes_backups=False),
+        {},
+    ),
+    "with an empty PostgreSQL on purpose": (
+        Swarm(replace(BEGUN, ready=["postgres"]), ["postgres"]),
+        replace(OWNER, without=["postgres"]),
+        REAL,
+    ),
     "empty servers": (Swarm(), OWNER, {**REAL, "creates": True}),
     "a rehearsal": (Swarm(), replace(OWNER, is_rehearsal=True), {**EVERYTHING, "creates": True}),
     "without a stack": (
@@ -56,7 +82,7 @@ PLANS = {
     "interrupted in PostgreSQL": (
         Swarm(replace(BEGUN, ready=["postgres"]), ["postgres"]),
         OWNER,
-        REAL,
+        {**REAL, "retries_postgres": True},
     ),
     "interrupted in a release": (
         Swarm(replace(DONE, done=["postgres"]), ALL),
@@ -76,6 +102,24 @@ PLANS = {
     ),
 }
 REJECTED = {
+    **{
+        f"production is {name}": (
+            Swarm.of_nodes({"m1": machine("m1"), "m2": machine("m2", "c", **state)}),
+            replace(OWNER, is_rehearsal=name == "stopped"),
+            "m2: a swarm's state is on the disk",
+        )
+        for name, state in {
+            "stopped": {"engine": "stopped"},
+            "locked": {"state": "locked", "locked": True},
+            "starting": {"state": "pending"},
+        }.items()
+    },
+    "another snapshot when it is done": (Swarm(DONE, ALL), MONDAY, "stack=shop -e snapshot=2026"),
+    "another snapshot for a live stack": (
+        Swarm(FAILED, ALL, released=["shop"]),
+        MONDAY,
+        "volume_restore.yml -e stack=shop",
+    ),
     "production": (Swarm(None, ["shop"]), replace(OWNER, discards=True), "runs shop"),
     "no repository": (Swarm(), replace(OWNER, has_repository=False), "volume_backup_repository"),
     "no backups of PostgreSQL": (Swarm(), replace(OWNER, postgres=""), "without=postgres"),
@@ -95,7 +139,14 @@ REJECTED = {
 def test_the_recovery_plan_contains_only_the_remaining_steps(swarm, asked, work):
     plan = asdict(recovery_plan.plan(swarm, asked))
     assert (plan.pop("lines")[0] == recovery_plan.SECRETS) == asked.is_rehearsal
-    assert {key: value for key, value in plan.items() if value and key != "stacks"} == work
+    del plan["stacks"], plan["waves"]
+    assert {key: value for key, value in plan.items() if value} == work
+
+
+def test_the_edge_comes_first_and_production_before_staging():
+    asked = Request(["shop-staging", "shop", "blog", "edge"], instances=["shop-staging"])
+    plan = recovery_plan.plan(Swarm(), asked)
+    assert plan.waves == [["edge"], ["shop", "blog"], ["shop-staging"]]
 
 
 @pytest.mark.parametrize(("swarm", "asked", "text"), REJECTED.values(), ids=REJECTED)
@@ -105,18 +156,57 @@ def test_a_recovery_that_could_lose_data_is_rejected(swarm, asked, text):
 
 
 @pytest.mark.parametrize(
-    ("swarm", "released", "placed"),
+    ("swarm", "released"),
     [
-        (Swarm(), ["shop", "wiki", "new"], []),
-        (Swarm(Record()), [], ["shop", "wiki", "new"]),
-        (Swarm(DONE), ["shop", "new"], ["wiki", "new"]),
-        (Swarm(DONE, ["wiki"]), ["shop", "wiki", "new"], ["new"]),
+        (Swarm(), ["shop", "wiki", "new"]),
+        (Swarm(Record()), []),
+        (Swarm(DONE), ["shop", "new"]),
+        (Swarm(DONE, ["wiki"]), ["shop", "wiki", "new"]),
+        (Swarm(DONE.reopened(["shop"])), ["new"]),
     ],
 )
-def test_a_stack_gets_a_release_after_its_data_and_placeholders_before(swarm, released, placed):
-    stacks = ["shop", "wiki", "new"]
-    assert [name for name in stacks if not swarm.obstacle(name, False)] == released
-    assert [name for name in stacks if not swarm.obstacle(name, True)] == placed
+def test_a_stack_gets_a_release_only_after_its_data(swarm, released):
+    assert [name for name in ("shop", "wiki", "new") if not swarm.obstacle(name)] == released
+
+
+def test_a_record_of_version_1_opens_and_goes_on():
+    text = (
+        '{"began": 100, "is_rehearsal": false, "replaces": true, "is_open": false, '
+        '"backed_up": ["shop"], "ready": ["postgres"], "done": ["postgres"]}'
+    )
+    record = recovery_record.read([{"Spec": {"Labels": {recovery_record.NAME: text}}}])
+    assert asdict(record).items() >= json.loads(text).items()
+    assert (record.start, record.may_have_run("shop"), record.live_volumes()) == (100, True, [])
+    assert recovery_plan.plan(Swarm(record, ["postgres"]), OWNER).restores == OWN
+
+
+ORIGINS = {
+    "restored": ([Member(110, 10, 90)], Origin.RESTORED),
+    "restored while the old server still wrote": ([Member(110, 10, 105)], Origin.RESTORED),
+    "empty": ([Member(110, 111)], Origin.EMPTY),
+    "restored from the empty cluster's backup": ([Member(120, 111, 115)], Origin.EMPTY),
+    "a survivor and its new replica": ([Member(110, 10, 50), Member(9, 10, 50)], Origin.SURVIVED),
+    "an old volume that was empty": ([Member(9, 111)], Origin.EMPTY),
+    "no data yet": ([Member(110)], Origin.UNKNOWN),
+    "no member": ([], Origin.UNKNOWN),
+}
+
+
+@pytest.mark.parametrize(("members", "origin"), ORIGINS.values(), ids=ORIGINS)
+def test_postgres_counts_as_restored_only_with_data_from_before_the_recovery(members, origin):
+    assert origin_of(members, BEGUN) is origin
+
+
+@pytest.mark.skipif(not shutil.which("initdb"), reason="PostgreSQL is not installed.")
+@pytest.mark.extended
+def test_a_new_cluster_is_empty_on_any_timeline(tmp_path):
+    record, data = Record(began=int(time.time())), tmp_path / "data"
+    unprivileged = ["unshare", "--map-user=65534"] if os.getuid() == 0 else []
+    subprocess.run([*unprivileged, "initdb", "--no-sync", "-U", "x", data], check=True)
+    (data / "pg_wal/00000002.history").touch()
+    member = Member.read(data, record.began)
+    assert record.began <= member.founded <= time.time()
+    assert member.origin(record) is Origin.EMPTY
 
 
 def test_placeholders_and_the_registry_do_not_count_as_running():
@@ -184,55 +274,6 @@ def test_recovery_selects_the_volumes_that_the_stacks_write_to():
 
 
 VOLUMES = [Volume("shop", "db", True), Volume("shop", "files", True), Volume("shop", "tmp", False)]
-WHOLE, ONLY_DB = [{"stack": "shop"}], [{"stack": "shop", "volume": "db"}]
-AGAIN = [{"stack": "shop", "again": "true"}]
-CHOICES = {
-    "empty": (BEGUN, Seen(), "", WHOLE),
-    "restored before an interruption": (BEGUN, Seen(True, restored=101), "", WHOLE),
-    "half restored": (BEGUN, Seen(True, is_unfinished=True), "", WHOLE),
-    "of the rehearsal": (replace(BEGUN, replaces=True), Seen(True, restored=101), "", AGAIN),
-    "survived": (BEGUN, Seen(True), "", None),
-    "restored in the lost cluster": (BEGUN, Seen(True, restored=99), "", None),
-    "on a server of its own": (BEGUN, Seen(True, is_remote=True), "", None),
-    "kept": (BEGUN, Seen(True), "keep", ONLY_DB),
-    "replaced": (BEGUN, Seen(True), "replace", AGAIN),
-    "production's storage": (
-        REHEARSED,
-        Seen(True, is_remote=True),
-        "replace",
-        [AGAIN[0] | ONLY_DB[0]],
-    ),
-}
-
-
-@pytest.mark.parametrize(("record", "files", "existing", "runs"), CHOICES.values(), ids=CHOICES)
-def test_existing_data_is_replaced_only_on_request(record, files, existing, runs):
-    seen = {"files": {"m1": Seen(), "m2": files}, "tmp": {"m1": Seen(True)}}
-    if runs:
-        assert recovery_data.plan(record, VOLUMES, seen, Existing(existing)).runs == runs
-    else:
-        with pytest.raises(RecoveryError, match="files on m2"):
-            recovery_data.plan(record, VOLUMES, seen)
-
-
-@pytest.mark.parametrize(("hosts", "targets"), [("ab", "ab"), ("b", "b"), ("x", "c")])
-def test_each_node_of_a_placeholder_gets_its_own_copy(hosts, targets):
-    ready = {"Status": {"State": "ready"}, "Spec": {"Availability": "active", "Role": "manager"}}
-    listed = [{"ID": name, "Description": {"Hostname": name}, **ready} for name in "abc"]
-    mounts = [{"Type": "volume", "Source": "shop_data", "Target": "/data"}]
-    spec = {
-        "Name": "shop_db",
-        "Labels": {restores.STACK: "shop", recovery_record.PLACEHOLDER: "true"},
-        "Mode": {"Replicated": {"Replicas": 0}},
-        "TaskTemplate": {"ContainerSpec": {"Mounts": mounts}},
-    }
-    volumes = restores.mounted([{"ID": "db", "Spec": spec}], [], listed)
-    nodes = [restores.Node(name, name, name, {}) for name in "abc"]
-    copies = [restores.Source(host, "shop_data", host, 50, 50, cluster="lost") for host in hosts]
-    plan = restores.plan(restores.Request("shop", "now", cluster="new"), volumes, nodes, copies)
-    found = {node: [one["source"] for one in own] for node, own in plan.hosts.items()}
-    assert found == {node: [host] for node, host in zip(targets, hosts, strict=True)}, plan.errors
-    assert plan.stop == plan.start == []
 
 
 def test_only_files_count_as_data(tmp_path):
@@ -254,40 +295,3 @@ def test_the_report_has_each_items_age_and_the_stacks_of_other_projects():
     others = recovery_report.waiting(DONE, ALL, saved, databases)
     assert others == {"my_forum": None, "wiki": 50}
     assert "\n".join(recovery_report.lines(DONE, found, others, 50 + 3 * 3600)).count("3 h") == 2
-
-
-@needs_client
-def test_docker_reads_the_placeholders_which_have_no_task_port_route_or_secret():
-    data = [{"type": "volume", "source": "data", "target": "/data"}]
-    database = {
-        "image": "postgres:17",
-        "command": ["sh", "-c", "echo $HOME"],
-        "environment": {"PGDATA": "/data/17", "POSTGRES_PASSWORD": "secret"},
-        "ports": [{"target": 5432, "published": 5432}],
-        "secrets": [{"source": "key"}],
-        "volumes": data,
-        "deploy": {"mode": "global", "labels": {"traefik.enable": "true"}},
-    }
-    document = {"services": {"db": database, "web": {"image": "web"}}, "volumes": {"data": {}}}
-    text = placeholders.stack_text(document, {"migrate": {"image": "web", "volumes": data}})
-    command = [shutil.which("docker"), "stack", "config", "-c", "-"]
-    services = yaml.safe_load(subprocess.check_output(command, input=text, text=True))["services"]
-    assert {name: one["deploy"]["replicas"] for name, one in services.items()} == {
-        "db": 0,
-        "migrate": 0,
-    }
-    assert services["db"]["command"] == database["command"]
-    assert not re.search("secret|5432|traefik|global", text)
-    assert placeholders.stack_text({"services": {"web": {"image": "web"}}}, {}) == ""
-
-
-def test_a_placeholder_has_the_passwords_that_a_load_into_mysql_9_needs():
-    passwords = {"MYSQL_ROOT_PASSWORD": "one", "MYSQL_PASSWORD": "two"}
-    database = {"image": "mysql:9", "environment": {**passwords, "KEY": "x"}, "volumes": ["a:/a"]}
-    text = placeholders.stack_text({"services": {"db": database}}, {})
-    assert yaml.safe_load(text)["services"]["db"]["environment"] == passwords
-
-
-def test_the_placeholders_keep_the_variables_that_the_backup_program_reads():
-    source = (PROJECT / "roles/volume_backup/files/swarm_backup/databases.py").read_text()
-    assert f'SHAPING = re.compile("{placeholders.SHAPING.pattern}")' in source

@@ -1,0 +1,77 @@
+---
+# An entry point, on one manager: restores volumes and host folders while no task has them. It takes no lock, and stops
+# and starts nothing. `stack_fill` says which, and `stack_filled` has the result under `data` and `lines`.
+- name: Fill | Read the nodes, the services and the record of a recovery
+  monsterstack.swarm._recovery_state:
+    describe: true
+  register: __stack_cluster_now
+  no_log: true  # a command or a volume's options may have a password
+
+- name: Fill | List the snapshots
+  monsterstack.swarm._volume_backup_info:
+  register: __stack_listed
+
+- name: Fill | Find each node's volumes
+  monsterstack.swarm._volume_restore:
+    state: found
+  loop: "{{ stack_fill.hosts }}"
+  loop_control: &each_host {loop_var: __stack_host}
+  delegate_to: "{{ __stack_host }}"
+  register: __stack_disks
+
+- name: Fill | List the mounts
+  monsterstack.swarm._volume_fill:
+    step: volumes
+  register: __stack_mounts
+
+- name: Fill | Look for data in the volumes
+  monsterstack.swarm._recovery_data:
+    state: found
+    volumes: "{{ __stack_mounts.volumes }}"
+  loop: "{{ stack_fill.hosts }}"
+  loop_control: *each_host
+  delegate_to: "{{ __stack_host }}"
+  register: __stack_seen
+
+- name: Fill | Choose the snapshots
+  monsterstack.swarm._volume_fill:
+    step: plan
+  register: stack_filled
+
+- name: Fill | Restore the volumes
+  vars:
+    __stack_loading: "{{ stack_filled.hosts | list if stack_filled.dumps else [] }}"
+  block:
+    - name: Fill | Pull the images that load the dumps
+      monsterstack.swarm._recovery_data:
+        state: described
+        volumes: "{{ stack_filled.dumps }}"
+        loaders: "{{ __stack_mounts.loaders }}"
+        logins: "{{ stack_fill.logins | default([]) }}"
+      loop: "{{ __stack_loading }}"
+      loop_control: *each_host
+      delegate_to: "{{ __stack_host }}"
+
+    - name: Fill | Fetch the backups into the volumes
+      monsterstack.swarm._volume_restore:
+        state: filled
+        volumes: "{{ stack_filled.hosts[__stack_host] }}"
+      loop: "{{ stack_filled.hosts | list }}"
+      loop_control: *each_host
+      delegate_to: "{{ __stack_host }}"
+
+    - name: Fill | Let the nodes read the shared folders anew
+      monsterstack.swarm._volume_restore:
+        state: discarded
+        refresh: "{{ stack_filled.remote }}"
+      loop: "{{ stack_fill.hosts if stack_filled.remote else [] }}"
+      loop_control: *each_host
+      delegate_to: "{{ __stack_host }}"
+  always:
+    - name: Fill | Remove the containers that named the images
+      monsterstack.swarm._recovery_data:
+        state: cleaned
+        volumes: "{{ stack_filled.dumps }}"
+      loop: "{{ __stack_loading }}"
+      loop_control: *each_host
+      delegate_to: "{{ __stack_host }}"
