@@ -100,7 +100,7 @@ class ActionModule(ControllerAction):
             return Rules(own_since=record.began, held=[volume.name for volume in volumes])
         held = [*record.live_volumes(), *fill.in_use(volumes, self._listed["volumes"])]
         unused_since = math.inf if record.may_have_run(stack) else record.start
-        return Rules(existing, record.began, unused_since, record.is_rehearsal, held)
+        return Rules(existing, record.began, unused_since, record.is_rehearsal, held, record.start)
 
     def _results(self, name: str) -> list[Api]:
         """Return each host's result of a task that loops over the hosts."""

@@ -33,7 +33,8 @@ class Existing(str, Enum):
 class Rules:
     """Data that was restored after `own_since` is this operation's, and is replaced without a
     question. After `unused_since` no task has had it, so it is not fetched again from the same
-    snapshot. The volumes in `held` are live, and stay whatever the user has chosen.
+    snapshot. The volumes in `held` are live, and stay whatever the user has chosen. What was
+    restored until `rehearsed_until` is a rehearsal's.
     """
 
     existing: Existing = Existing.ASK
@@ -41,6 +42,12 @@ class Rules:
     unused_since: float = 0
     is_rehearsal: bool = False
     held: Collection[str] = ()
+    rehearsed_until: float = 0
+
+    def is_rehearsed(self, source: Source, cluster: str) -> bool:
+        """Whether a nightly backup of this cluster has saved what its rehearsal had left."""
+        is_left = self.own_since <= source.restored < self.rehearsed_until
+        return is_left and source.cluster == cluster
 
 
 @dataclass
@@ -99,6 +106,7 @@ def plan(
     rules: Rules,
 ) -> Fill:
     """Plan the restore of `volumes`, which `mounted` describes. Raises RecoveryError."""
+    sources = [source for source in sources if not rules.is_rehearsed(source, request.cluster)]
     staying = kept(volumes, seen, rules)
     result = Fill(lines=[f"{name} keeps the data that it has." for name in staying])
     due = [volume for volume in volumes if volume.has_backup and volume.name not in staying]

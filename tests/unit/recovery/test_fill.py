@@ -94,6 +94,16 @@ def test_each_eligible_node_gets_the_copy_that_it_had(hosts, targets):
     assert planned(mounted.of_specs(specs("data"), NODES), saved) == wanted
 
 
+def test_a_backup_of_what_the_rehearsal_has_left_is_not_restored():
+    own = snapshot("rehearsed", "shop_data", 300, cluster="new", joined=200, restored=101, born=101)
+    entries, saved = (
+        mounted.of_specs(specs("data", on="a"), NODES),
+        [snapshot("last", "shop_data", 190), own],
+    )
+    rules = replace(RULES, unused_since=200, rehearsed_until=200)
+    assert planned(entries, saved, OWN, rules) == {"a": ["last"]}
+
+
 def test_a_folder_gets_the_snapshots_of_its_parts():
     saved = [snapshot(name, f"/srv/sites/{name}", 50, stack="shop") for name in ("blog", "wiki")]
     entries = mounted.of_specs(specs("/srv/sites", on="b"), NODES)

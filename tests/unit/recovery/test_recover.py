@@ -95,6 +95,11 @@ PLANS = {
     "a stack was deployed since": (Swarm(DONE, [*ALL, "wiki"]), GUEST, {}),
     "a second project": (Swarm(DONE, ALL), GUEST, {"restores": ["wiki"], "releases": ["wiki"]}),
     "a finished rehearsal": (Swarm(REHEARSED, ALL), replace(OWNER, is_rehearsal=True), {}),
+    "a new rehearsal": (
+        Swarm(REHEARSED, ALL),
+        replace(OWNER, discards=True, is_rehearsal=True),
+        {**EVERYTHING, "discards": True},
+    ),
     "from a rehearsal to production": (
         Swarm(REHEARSED, ALL),
         replace(OWNER, discards=True),
