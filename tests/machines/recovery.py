@@ -8,8 +8,10 @@ import http.client
 import json
 import os
 import re
+import shlex
 import shutil
 import signal
+import ssl
 import subprocess
 import sys
 import threading
@@ -87,6 +89,14 @@ class OnServer(growth.Repository):
 
     def browser(self, node=None):
         return self.client(self.domain, (node or self.server).address, CA)
+
+    def status(self):
+        """Return the status of the site's root, whatever certificate the edge has yet."""
+        blind = ssl._create_unverified_context()
+        connection = http.client.HTTPSConnection(self.server.address, timeout=30, context=blind)
+        with contextlib.closing(connection):
+            connection.request("GET", "/", headers={"Host": self.domain})
+            return connection.getresponse().status
 
     def clone_for(self, server, name):
         """Return a new clone with the vault password, whose inventory has that server."""
@@ -174,6 +184,11 @@ def objects_in(bucket):
 
 def services_on(server):
     return set(server.run("docker service ls --format {{.Name}}").split())
+
+
+def sql(server, text):
+    psql = "psql -At -v ON_ERROR_STOP=1 -U shop"
+    return server.run(f"docker exec $(docker ps -qf name=shop_db) {psql} -c {shlex.quote(text)}")
 
 
 def last_report(server):

@@ -5,7 +5,7 @@ import shutil
 import pytest
 
 from tests.machines import s3
-from tests.machines.cluster import until
+from tests.machines.cluster import note, until
 from tests.machines.recovery import CA, HOME, S3_CA, Shop, Wiki, last_report
 from tests.machines.released import released
 
@@ -26,10 +26,11 @@ def test_the_released_version_runs_the_shop_with_backups(old, bucket, version):
     if not shop.folder.exists():
         shop.set_up()
     # With the repository in the inventory, PostgreSQL needs only one release.
-    shop.succeed("apply", "--skip-tags", "stack")
+    cluster_run = shop.succeed("apply", "--skip-tags", "stack")
     old.run("mkdir -p /srv/wiki && echo welcome >/srv/wiki/index.html")
     shop.succeed("add-backups", bucket, env={**s3.LOGIN, "AWS_CA_BUNDLE": str(S3_CA)})
-    shop.succeed("apply")
+    stacks_run = shop.succeed("apply")
+    note("recovery", "first apply", seconds=cluster_run.seconds + stacks_run.seconds)
     shop.succeed("export-credentials")
     shutil.copy(next(shop.folder.glob("credentials/**/edge_ca.pem")), CA)
     shop.commit("Deploy to a server")

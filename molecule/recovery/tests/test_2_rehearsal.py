@@ -1,13 +1,12 @@
 """The spare server rehearses a recovery, while production goes on."""
 
 import json
-import shlex
 import time
 import uuid
 
 import pytest
 
-from tests.machines.cluster import cluster, until
+from tests.machines.cluster import cluster
 from tests.machines.growth import VARIABLES
 from tests.machines.recovery import (
     HOME,
@@ -27,21 +26,6 @@ pytestmark = pytest.mark.machines
 
 REHEARSE = ("recover", "--rehearsal")
 OBJECTS = HOME / "objects.json"
-# A plain dump of these does not load.
-UNLOADABLE = """
-CREATE EXTENSION IF NOT EXISTS unaccent;
-DROP TABLE IF EXISTS offers;
-CREATE TABLE offers (name text, ends timestamptz CHECK (ends >= now()));
-INSERT INTO offers VALUES ('crème', now());
-CREATE OR REPLACE FUNCTION plain(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT $1';
-CREATE INDEX ON offers (plain(name));
-CREATE OR REPLACE FUNCTION plain(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT unaccent($1)';
-"""
-
-
-def sql(server, text):
-    psql = "psql -At -v ON_ERROR_STOP=1 -U shop"
-    return server.run(f"docker exec $(docker ps -qf name=shop_db) {psql} -c {shlex.quote(text)}")
 
 
 @pytest.fixture
@@ -128,20 +112,8 @@ def test_the_second_project_is_rehearsed_from_its_own_repository(old, new, bucke
     assert_only_read(bucket)
 
 
-def test_a_backup_during_writes_is_rehearsed(old, copy, new):
-    shop = Shop(old)
-    shop.succeed("apply")  # this version's backup program
-    sql(old, UNLOADABLE)
-    with repeating(shop.store, 0.1) as written:
-        until(lambda: len(written) > 20, 120, "orders")
-        before = shop.acknowledged()
-        shop.succeed("volume", "backup")
-    assert len(shop.acknowledged()) > len(before)
-    shop.succeed("postgres", "backup")
-    copy.succeed(*REHEARSE, "--data", "lost")
-    copy.assert_has(before)
-    assert sql(new, "SELECT plain(name) FROM offers") == "creme\n"
-    assert not [texts for texts in copy.places().values() if "only in the rehearsal" in texts]
-    check = "import sqlite3, sys; print(*sqlite3.connect(sys.argv[1]).execute(sys.argv[2]))"
-    file = "/var/lib/docker/volumes/shop_state/_data/index.db"
-    assert new.run(f'python3 -c "{check}" {file} "PRAGMA integrity_check"') == "('ok',)\n"
+def test_a_dry_run_keeps_the_rehearsal_that_it_would_delete(copy):
+    for words in (REHEARSE, ("recover",)):
+        run = copy.change_nothing(*words, "--data", "lost", "--dry-run")
+        assert run.result["changed"]
+        assert "deleted first" in run.output

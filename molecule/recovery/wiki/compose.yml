@@ -1,8 +1,11 @@
 ---
-# A second project on the shop's cluster, which serves a host folder.
+# A second project on the shop's cluster, which serves a host folder and reads the shop's uploads.
 services:
   web:
     image: ${PYTHON_IMAGE}
     command: [python, -m, http.server, --directory, /pages, "8000"]
     ports: ["8000:8000"]
-    volumes: ["/srv/wiki:/pages"]
+    volumes: ["/srv/wiki:/pages", "shop_uploads:/shop:ro"]
+
+volumes:
+  shop_uploads: {external: true}
