@@ -4,11 +4,6 @@ stack_definition:
   settings: {port: 0}  # no page for smoke tests: everything needs a login
   strict_env: true
   # A stack that runs an earlier default keeps it until rolling_update.yml runs with -e pull=true.
-  former_images:
-    prometheus: [docker.io/prom/prometheus:v3.5.3]
-    alertmanager: [docker.io/prom/alertmanager:v0.28.1]
-    node-exporter: [docker.io/prom/node-exporter:v1.9.1]
-    grafana: [docker.io/grafana/grafana:12.3.1]
   profiles: "{{ ([] if stack_env.GRAFANA == 'false' else ['grafana'])
     + {'true': ['watchdog'], 'false': []}[stack_env.WATCHDOG] | mandatory('Set WATCHDOG in monitoring_env to true or false.') }}"
   # The programs validate their new configuration before a running service changes.

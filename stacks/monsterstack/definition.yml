@@ -18,8 +18,6 @@ stack_definition:
   images:
     redis: docker.io/library/redis:8.2
   # A stack that runs an earlier default keeps it until rolling_update.yml runs with -e pull=true.
-  former_images:
-    redis: [docker.io/library/redis:8.0]
 
   # Made once on the controller, in the credentials folder, unless the inventory gives them.
   secrets:

@@ -7,9 +7,6 @@ stack_definition:
     ignore:
       socket-worker: an agent manages the containers of its own node
   # A stack that runs an earlier default keeps it until rolling_update.yml runs with -e pull=true.
-  former_images:
-    server: [docker.io/portainer/portainer-ce:2.33.7]
-    agent: [docker.io/portainer/agent:2.33.7]
   before: [agents-first]
   secrets:
     # Portainer reads it at its first start only.

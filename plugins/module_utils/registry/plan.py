@@ -20,8 +20,6 @@ from ..stackfile import objects
 STACK = "registry"
 OURS = re.compile(r"registry_(certificate|key|htpasswd|login)_[0-9a-f]{12}")
 DEFAULT_IMAGE = "docker.io/library/registry:3"
-# Defaults of earlier versions: a registry that runs one keeps it until the inventory names another.
-FORMER_IMAGES = ("docker.io/library/registry:2",)
 # The configuration file in registry:3 logs at debug level and opens a debug server on port 5001,
 # and the program sends traces to localhost by default. Version 2 accepts these settings too.
 QUIET = {
@@ -118,8 +116,11 @@ def make_plan(given: Given) -> Plan:
 
 def image_of(named: str, running: str) -> str:
     """Return the image to run; `named` is the inventory's, `running` the service's, or ""."""
-    former = [one for one in FORMER_IMAGES if _same_image(one, running)]
-    return named or next(iter(former), DEFAULT_IMAGE)
+    if named:
+        return named
+    if running and not _same_image(running, DEFAULT_IMAGE):
+        return running.partition("@")[0]
+    return DEFAULT_IMAGE
 
 
 def container(
@@ -127,19 +128,17 @@ def container(
 ) -> dict[str, Any]:
     """Return {image, env, needs_digest} for the registry, from its inspected `service` or None.
 
-    `env` and a digest wait for the next change of the image, because adding them would restart the
-    registry. An image from an archive has no digest.
+    A digest is looked up only for a new image. An image from an archive has no digest.
     """
     spec = service["Spec"]["TaskTemplate"]["ContainerSpec"] if service else {}
     running = spec.get("Image", "")
     image = image_of(named, running)
-    has_it = any(line.partition("=")[0] in QUIET for line in spec.get("Env") or ())
     is_new = not _same_image(image, running)
     may_pin = not (has_archive or parse_reference(image).digest)
     keeps_digest = may_pin and not is_new and parse_reference(running).digest
     return {
         "image": running if keeps_digest else image,
-        "env": QUIET if has_it or is_new else {},
+        "env": QUIET,
         "needs_digest": may_pin and is_new,
     }
 

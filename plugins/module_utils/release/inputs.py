@@ -136,17 +136,9 @@ def stack_inputs(
     settings = laid_over(configured, scale)
 
     build = dict(definition.build)
-    releases = running.get("releases") or ()
-    had = next((one.get("images") or {} for one in releases if str(one["tag"]) == str(tag)), {})
-    for key, names in definition.former_repositories.items():
-        # Reuse a tag under its former repository; a new name would rebuild it from current sources.
-        reference = parse_reference(had.get(key, ""))
-        path = path_in_registry(reference.name) if reference.tag == str(tag) else ""
-        if build.get(key, {}).get("repository") == names[0] and path in names[1:]:
-            build[key] = {**build[key], "repository": path}
     upstream = {
         **definition.images,
-        **_former_images(definition, current.get("images") or {}, asked),
+        **_kept_defaults(definition, data_images.released(running), asked),
         **_dictionary(inventory.get("images")),
     }
     images = {**{key: image["repository"] for key, image in build.items()}, **upstream}
@@ -294,42 +286,25 @@ def _is_image(wanted: str, running: str, load: bool) -> bool:
     return same_image(wanted, running) or (load and want == have)
 
 
-def _former_images(
+def _kept_defaults(
     definition: Definition, running: Mapping[str, str], asked: Asked
 ) -> dict[str, str]:
-    """The earlier defaults that the stack runs, and that this run is not asked to update.
+    """Return the running images that a bundled stack keeps in place of other defaults.
 
-    A job that has the image of such a service keeps the earlier default with it.
+    Only a pull takes a new default, because Grafana and Portainer then migrate their databases.
+    A job keeps the image with the service that has the same default.
     """
-    images = definition.images
-    names = {*images, *definition.build}
-    kept = {
-        key: former
-        for key, formers in definition.former_images.items()
-        for former in formers
-        if key in images
-        and key
-        in kept_images(
-            _by_image_name(running, names, {key: former}, asked.load),
-            running_tag="",
-            tag="",
-            build=(),
-            upstream={key: former},
-            only=asked.services,
-            load=asked.load,
-            pull=asked.pull,
-            unpinned=True,
-        )
-    }
-    instead = {images[key]: former for key, former in kept.items()}
-    jobs = [job for job in definition.before if images.get(job) in instead]
-    return {**kept, **{job: instead[images[job]] for job in jobs}}
-
-
-def former_defaults(definition: Definition, given: Collection[str]) -> dict[str, list[str]]:
-    """Return `former_images` without the images that the inventory names in NAME_env (`given`)."""
-    images, formers = definition.images, definition.former_images
-    return {key: one for key, one in formers.items() if images.get(key) not in given}
+    kept = {}
+    by_default = {}
+    for name in definition.default_images:
+        default = definition.images[name]
+        is_pulled = asked.pull and (not asked.services or name in asked.services)
+        if name in running and not is_pulled and not _is_image(default, running[name], asked.load):
+            kept[name] = by_default[default] = running[name]
+    for job in definition.before:
+        if job in definition.default_images and definition.images[job] in by_default:
+            kept[job] = by_default[definition.images[job]]
+    return kept
 
 
 def _in_docker(stack: str, volume: Mapping[str, Any]) -> dict[str, Any]:
@@ -357,13 +332,10 @@ def definition_of(
     """Derive a definition's images, build and settings from a stack file.
 
     Images and replicas stand under the names of the services; `settings.port` is the first
-    published port, and `published` has the first one of each service. `former_repositories` has
-    for each build its name in the registry, and those that earlier versions may have given it.
-    Raises ComposeError.
+    published port, and `published` has the first one of each service. Raises ComposeError.
     """
     images: dict[str, str] = {}
     build: dict[str, Any] = {}
-    former: dict[str, list[str]] = {}
     settings: dict[str, Any] = {}
     ports: dict[str, int] = {}
     closed: dict[str, list[int]] = {}
@@ -387,8 +359,6 @@ def definition_of(
             build[name] = {**builds[builder], "context": context, "repository": path.lower()}
             if build[name].get("ssh"):
                 build[name]["folder"] = folder  # the base of the SSH keys' relative paths
-            if named[name]:
-                former[name] = [path.lower(), named[name], f"{named[name]}/{builder}".lower()]
         elif service.image:
             images[name] = service.image
         if service.mode == "replicated":
@@ -402,7 +372,6 @@ def definition_of(
     return {
         "images": images,
         "build": build,
-        "former_repositories": former,
         "settings": {**settings, "port": next(iter(ports.values()), 0)},
         "published": ports,
         "closed": closed,

@@ -175,11 +175,6 @@ SCHEMA = Key(
             "references of third-party images, each pinned to its digest",
             each=TEXT,
         ),
-        "former_images": Key(
-            "dictionary",
-            "earlier defaults of `images`: a stack that runs one keeps it until `pull=true`",
-            each=Key("list", each=TEXT),
-        ),
         "build": Key(
             "dictionary",
             "images that are built from sources; `-e tag=` gives them their tag",

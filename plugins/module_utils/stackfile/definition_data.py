@@ -81,7 +81,6 @@ class Definition(CarriedKeys):
     config_folders: list[dict[str, Any]] = field(default_factory=list)
     shared_networks: list[str] = field(default_factory=list)
     images: dict[str, str] = field(default_factory=dict)
-    former_images: dict[str, list[str]] = field(default_factory=dict)
     build: dict[str, Any] = field(default_factory=dict)
     build_args: dict[str, object] = field(default_factory=dict)
     secrets: list[str] = field(default_factory=list)
@@ -99,8 +98,8 @@ class Definition(CarriedKeys):
     lint: dict[str, object] = field(default_factory=dict)
     settings: dict[str, object] = field(default_factory=dict)
 
-    # These fields are not keys: inputs.definition_of derives them from a plain stack file.
-    former_repositories: dict[str, list[str]] = field(default_factory=dict)
+    # These fields are not keys: they are derived from a stack's files.
+    default_images: list[str] = field(default_factory=list)  # those that the collection chooses
     published: dict[str, int] | None = None
     closed: dict[str, list[int]] = field(default_factory=dict)  # a withheld port, and its target
 

@@ -31,7 +31,6 @@ from ...module_utils.release.from_record import from_record
 from ...module_utils.release.inputs import (
     Asked,
     definition_of,
-    former_defaults,
     laid_over,
     services_mentioned,
     services_named,
@@ -64,6 +63,7 @@ from ..stackfile.selection import (
     shared_networks,
     text_of,
 )
+from .default_images import default_images
 from .resolved_stack import ResolvedStack
 from .stack_reader import of_inventory, stored_files, with_env
 
@@ -189,6 +189,7 @@ def describe(
     """
     name, folder = stack["name"], stack["folder"]
     if not plain_stacks.is_plain(folder):
+        definition = replace(definition, default_images=default_images(folder, definition, ()))
         template = Described(definition, remarks=plain_stacks.beside_template(folder))
         if definition.is_compose:
             text, remedy = f"{TEMPLATE} is not translated", "Use a plain file, or take the key out."
@@ -253,7 +254,7 @@ def describe(
     described = _completed(definition, derived)
     described = replace(
         described,
-        former_images=former_defaults(described, list(values.values())),
+        default_images=default_images(folder, described, values.values()),
         # A service that a profile leaves out takes its routes and links with it.
         routes=[one for one in described.routes if one["service"] not in plain.read.resting],
         links=[one for one in described.links if one["service"] not in plain.read.resting],

@@ -45,8 +45,8 @@ registry_secret_key: "{{ lookup('monsterstack.swarm.credential', 'secret_key', f
 registry_certificate_renew_days: 60
 
 # The registry's own image, and the archive (made with `docker save`) on the controller that holds
-# it where no network does. Empty: docker.io/library/registry:3, but a registry that runs
-# registry:2 keeps that until you name another image here.
+# it where no network does. Empty: docker.io/library/registry:3, but a running registry
+# keeps its image until you name another image here.
 registry_image: ""
 registry_image_archive: ""
 

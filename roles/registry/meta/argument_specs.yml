@@ -79,7 +79,7 @@ argument_specs:
         default: ""
         description:
           - The image of the registry itself, of version 2 or 3.
-          - Empty means C(docker.io/library/registry:3), but a registry that runs C(registry:2) keeps that image.
+          - Empty means C(docker.io/library/registry:3), but a running registry keeps its image.
       registry_image_archive:
         type: str
         default: ""

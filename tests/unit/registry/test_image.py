@@ -11,36 +11,33 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.registry.plan i
 from tests.unit.stand_ins import OURS, Stage, role
 
 TWO, THREE = "docker.io/library/registry:2", "docker.io/library/registry:3"
-OLD, NEW = ["REGISTRY_AUTH=htpasswd"], ["REGISTRY_AUTH=htpasswd", "REGISTRY_LOG_LEVEL=info"]
 A, B = (f"@sha256:{digit * 64}" for digit in "ab")
-# Each row: what runs, what the inventory names; the image, and whether it gets the new settings.
+# Each row: what runs, what the inventory names; the image.
 CASES = {
-    "a new cluster": (None, "", THREE, True),
-    "its second run": ((THREE, NEW), "", THREE, True),
-    "the former default stays": ((TWO, OLD), "", TWO, False),
-    "also as Docker writes it": ((f"registry:2{A}", OLD), "", f"registry:2{A}", False),
-    "a mirror's image stays": (("m:5/reg:2.8", OLD), "m:5/reg:2.8", "m:5/reg:2.8", False),
-    "the user updates": ((TWO, OLD), THREE, THREE, True),
-    "the user goes back": ((THREE, NEW), TWO, TWO, True),
-    "the inventory's image is taken out": (("m:5/reg:2.8", OLD), "", THREE, True),
+    "a new cluster": ("", "", THREE),
+    "its second run": (THREE, "", THREE),
+    "another image stays": (TWO, "", TWO),
+    "also as Docker writes it": (f"registry:2{A}", "", f"registry:2{A}"),
+    "the user updates": (TWO, THREE, THREE),
+    "the user goes back": (THREE, TWO, TWO),
 }
 
 
-def service(image, environment):
-    return {"Spec": {"TaskTemplate": {"ContainerSpec": {"Image": image, "Env": environment}}}}
+def service(image):
+    return {"Spec": {"TaskTemplate": {"ContainerSpec": {"Image": image}}}}
 
 
-@pytest.mark.parametrize(("running", "named", "image", "quiet"), CASES.values(), ids=CASES)
-def test_only_a_new_or_changed_registry_image_gets_the_new_settings(running, named, image, quiet):
-    found = container(running and service(*running), named)
-    assert (found["image"], found["env"]) == (image, QUIET if quiet else {})
+@pytest.mark.parametrize(("running", "named", "image"), CASES.values(), ids=CASES)
+def test_the_registry_keeps_its_image_until_the_inventory_names_one(running, named, image):
+    planned = container(service(running) if running else None, named)
+    assert (planned["image"], planned["env"]) == (image, QUIET)
 
 
 # Each row: what runs, what the inventory names, an archive; the image, and whether to resolve it.
 DIGESTS = {
     "a new cluster": ("", "", False, THREE, True),
     "a renewed certificate": (THREE + A, "", False, THREE + A, False),
-    "an earlier version's is not restarted": (THREE, "", False, THREE, False),
+    "one without a digest is not restarted": (THREE, "", False, THREE, False),
     "another tag": (TWO + A, THREE, False, THREE, True),
     "the user's digest": (THREE + A, THREE + B, False, THREE + B, False),
     "an archive": ("", "", True, THREE, False),
@@ -52,7 +49,7 @@ DIGESTS = {
     ("running", "named", "has_archive", "image", "resolves"), DIGESTS.values(), ids=DIGESTS
 )
 def test_only_a_new_tag_is_resolved(running, named, has_archive, image, resolves):
-    found = container(service(running, NEW) if running else None, named, has_archive)
+    found = container(service(running) if running else None, named, has_archive)
     assert (found["image"], found["needs_digest"]) == (image, resolves)
 
 

@@ -36,7 +36,7 @@ def names(cls):
 
 
 def test_every_key_of_the_schema_has_a_field():
-    derived = {"written", "former_repositories", "published", "closed"}
+    derived = {"written", "default_images", "published", "closed"}
     assert names(Definition) - derived == set(SCHEMA.keys)
 
 
