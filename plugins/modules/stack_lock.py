@@ -21,7 +21,7 @@ description:
     nobody has renewed it for another 45 seconds that the module watches it.
   - The lock of a playbook that has ended on the same controller is recovered at once, with a
     warning. A playbook that ends in the usual way, or by Ctrl-C, gives its locks back.
-  - Locks of older versions are never renewed and hold for two hours.
+  - A lock whose lease cannot be read holds for two hours.
   - Taking and giving back leaves nothing behind, so neither counts as a change.
   - Whoever takes the lock of a stack learns what runs, at once and while nobody else changes it.
 extends_documentation_fragment:
@@ -217,12 +217,10 @@ def find_conflicts(
     others = lock.in_the_way(lock.find_all(engine), stack, owner)
     judged = [one for one in others if one.id in replaced(module)]
     maybe = [one for one in others if one not in judged and one.end < time.time()]
-    old = [one for one in maybe if one.lease is None]
-    leased = [one for one in maybe if one.lease is not None]
     # If another holder is alive anyway, watching for renewals is pointless.
     if len(judged) + len(maybe) < len(others) or module.check_mode or not watch:
-        leased = []
-    over = [*judged, *old, *not_renewed(engine, leased, watch)]
+        maybe = []
+    over = [*judged, *not_renewed(engine, maybe, watch)]
     return [one for one in others if one not in over], over
 
 
@@ -284,11 +282,7 @@ def free(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     text = lock.line(found.describe(time.time()))
     if module.check_mode:
         return {"changed": True, "lines": [f"would free {name}: {text}"]}
-    if (
-        found.lease is not None
-        and not force
-        and not not_renewed(engine, [found], lock.WATCH_SECONDS)
-    ):
+    if not force and not not_renewed(engine, [found], lock.WATCH_SECONDS):
         raise LockError(
             f"{name} is in use: {text}. Its owner has just renewed or released it, so that run is "
             "active. Wait until it is over, or end it on its controller (Ctrl-C): its lock is "

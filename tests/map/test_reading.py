@@ -23,7 +23,7 @@ RECORDED = standin.ROOT / "tests/unit/recorded"
 
 def test_labels_are_those_of_the_collection():
     assert (model.LOCK, model.LEASE, model.STACK) == (lock.CLUSTER, lock.LEASE, lock.STACK)
-    assert (model.LOCK, model.LONGEST_LEASE) == (lock.LABEL, lock.OLD_SECONDS)
+    assert (model.LOCK, model.LONGEST_LEASE) == (lock.LABEL, lock.LONGEST_LEASE)
     assert (model.MAINTENANCE, model.STOPPED) == (nodes.MAINTENANCE, stopped.LABEL)
     assert (model.RELEASE, model.RUNS_ONCE) == (RELEASE_LABEL, modes.RUNS_ONCE)
 

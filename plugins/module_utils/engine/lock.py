@@ -28,8 +28,7 @@ from .specs import update
 HAS_PROC = platform.system() == "Linux"
 
 LABEL = LOCK_LABEL
-# Seconds that a lock holds after it was renewed. Locks of older versions have no such label: they
-# are never renewed, and hold for OLD_SECONDS.
+# Seconds that a lock holds after it was renewed.
 LEASE = "monsterstack.swarm.lease"
 # A renewal changes this label only to advance the config's UpdatedAt, the time that counts.
 RENEWED = "monsterstack.swarm.renewed"
@@ -43,7 +42,7 @@ RENEW_SECONDS = 20.0
 # An expired lease counts as over only after this run has seen no renewal for this long, because a
 # manager's clock may be wrong.
 WATCH_SECONDS = 45.0
-OLD_SECONDS = 7200
+LONGEST_LEASE = 7200
 # A run's locks count as lost only if they are missing for this long. A new leader responds while it
 # still applies its log, so its lists may lack new objects. This follows from swarmkit's raft.go
 # (only writes wait for caughtUp) and has not been observed.
@@ -64,8 +63,8 @@ class Owner:
     """A lock's owner: a process on a controller.
 
     `place` identifies the boot and PID namespace, `machine` the installation, and `begun` the
-    process's start. All three are opaque, and empty if unknown; older versions' locks have no
-    `machine`. `at` is the controller's time in seconds since 1970, for display only.
+    process's start. All three are opaque, and empty if unknown. `at` is the controller's time in
+    seconds since 1970, for display only.
     """
 
     user: str
@@ -75,7 +74,7 @@ class Owner:
     begun: str
     at: float
     machine: str = ""
-    playbook: str = ""  # for display; empty in locks of older versions
+    playbook: str = ""  # for display
 
     def __str__(self) -> str:
         machine = f" (machine {self.machine[:8]})" if self.machine else ""
@@ -249,7 +248,7 @@ class Lock:
     version: int
     created: float
     renewed: float
-    lease: float | None  # None: made by an older version, never renewed
+    lease: float
 
     @property
     def scope(self) -> str:
@@ -258,7 +257,7 @@ class Lock:
     @property
     def end(self) -> float:
         """The time at which the lock expires unless it is renewed."""
-        return self.renewed + (OLD_SECONDS if self.lease is None else self.lease)
+        return self.renewed + self.lease
 
     def describe(self, now: float) -> dict[str, Any]:
         """Return the lock's details for the controller, as rejections and locks.yml show them."""
@@ -273,9 +272,21 @@ class Lock:
             "holder": dict(self.content),
             "owner": owner,
             "age": round(max(0.0, now - self.created)),
-            "renewed": None if self.lease is None else round(max(0.0, now - self.renewed)),
+            "renewed": round(max(0.0, now - self.renewed)),
             "ends": round(self.end - now),
         }
+
+
+def _lease(labels: Mapping[str, str]) -> float:
+    """Return a lock's lease in seconds.
+
+    Anyone can write a label. With an invalid one, the lock neither lasts forever nor ends at once.
+    """
+    try:
+        lease = float(labels[LEASE])
+    except (KeyError, TypeError, ValueError):
+        return LONGEST_LEASE
+    return lease if 0 < lease <= LONGEST_LEASE else LONGEST_LEASE
 
 
 def from_config(config: Mapping[str, Any]) -> Lock:
@@ -287,14 +298,6 @@ def from_config(config: Mapping[str, Any]) -> Lock:
         content = json.loads(base64.b64decode(spec.get("Data") or ""))
     except (ValueError, RecursionError):
         content = {}
-    try:
-        lease = float(labels[LEASE]) if LEASE in labels else None
-    except (TypeError, ValueError):
-        lease = None
-    # Anyone can write a label, so an invalid or overlong lease counts as a missing label. The lock
-    # then neither lasts forever nor expires at once.
-    if lease is not None and not 0 < lease <= OLD_SECONDS:
-        lease = None
     created = epoch(config.get("CreatedAt") or "")
     return Lock(
         id=config["ID"],
@@ -304,7 +307,7 @@ def from_config(config: Mapping[str, Any]) -> Lock:
         version=int((config.get("Version") or {}).get("Index") or 0),
         created=created,
         renewed=epoch(config.get("UpdatedAt") or "") or created,
-        lease=lease,
+        lease=_lease(labels),
     )
 
 
@@ -350,13 +353,8 @@ def held_by(lock: Mapping[str, Any]) -> str:
 def line(lock: Mapping[str, Any]) -> str:
     """Format the owner, age and expiry of a lock, given as a result of `Lock.describe`."""
     left = lock["ends"]
-    end = f"ends in {left} s" if left > 0 else f"ended {-left} s ago"
-    if lock["renewed"] is None:
-        life = "without a lease that can be read, as an older version makes them"
-    else:
-        life = f"renewed {lock['renewed']} s ago"
-        end += " unless it is renewed" if left > 0 else ""
-    return f"{lock['owner']}, for {lock['age']} s, {life}, {end}"
+    end = f"ends in {left} s unless it is renewed" if left > 0 else f"ended {-left} s ago"
+    return f"{lock['owner']}, for {lock['age']} s, renewed {lock['renewed']} s ago, {end}"
 
 
 def find_all(engine: Any) -> list[Lock]:

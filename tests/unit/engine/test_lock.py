@@ -56,7 +56,7 @@ NOW = 1_800_000_000.0
         "another installation that shares this kernel",
         "another container of this host: cannot be seen",
         "a host that was renamed meanwhile",
-        "a lock of an older version, on this very system",
+        "a lock without a machine id, on this very system",
         "nothing can be known",
     ],
 )
@@ -252,16 +252,6 @@ def take(swarm: Swarm, who: lock.Owner, stack: str | None = "shop", **more: Any)
     return call(swarm, stack_lock.take_lock, who, stack, **more)
 
 
-def old_lock(swarm: Swarm, who: lock.Owner, age: float = 0.0) -> None:
-    """As versions without leases made it: see RECORDED."""
-    content = {k: v for k, v in dataclasses.asdict(who).items() if k != "machine"}
-    data = base64.b64encode(json.dumps(content).encode()).decode()
-    labels = {"com.docker.stack.namespace": "shop", "monsterstack.swarm.lock": "1"}
-    now, swarm.now = swarm.now, swarm.now - age
-    swarm.post("/configs/create", {"Name": "shop_lock", "Labels": labels, "Data": data})
-    swarm.now = now
-
-
 # Who gets it
 
 
@@ -397,36 +387,6 @@ def test_controllers_clocks_are_not_compared(swarm: Swarm) -> None:
     assert not take(swarm, BOB)["held"]
 
 
-def test_a_lock_without_a_lease_holds_until_its_fixed_age_limit(swarm: Swarm) -> None:
-    old_lock(swarm, ANN, age=lock.OLD_SECONDS - 10)
-    assert not take(swarm, BOB)["held"]
-    assert not take(swarm, BOB, None)["held"]
-    swarm.now += 20
-    assert take(swarm, BOB)["held"]
-    assert swarm.names() == ["shop_lock"]
-
-
-def test_a_lock_of_an_older_version_is_replaced_when_its_owner_is_gone(swarm: Swarm) -> None:
-    old_lock(swarm, ANN)
-    assert take(swarm, BOB, replace=["id1"])["held"]
-
-
-# What the managers of a real swarm said of a lock made by the version before leases (ID, name and
-# owner as they were).
-RECORDED: dict[str, Any] = json.loads(
-    (Path(__file__).parents[1] / "recorded" / "lock_without_lease.json").read_text()
-)
-
-
-def test_a_recorded_lock_of_an_older_version_is_parsed() -> None:
-    made = lock.from_config(RECORDED)
-    assert (made.name, made.stack, made.lease) == ("monsterstack_lock", "monsterstack", None)
-    assert made.end == pytest.approx(made.created + lock.OLD_SECONDS)
-    owner = lock.owner_from(made.content)
-    assert (owner.machine, owner.pid > 1) == ("", True)
-    assert "an older version" in lock.line(made.describe(made.created + 60))
-
-
 ODD_LEASES = ["nan", "inf", "-inf", "-5", "0", "", "soon", "1e300", "9" * 400, "1e999"]
 
 
@@ -437,10 +397,10 @@ def test_an_invalid_lease_falls_back_to_the_fixed_age_limit(swarm: Swarm, lease:
     swarm.configs["id1"]["Spec"]["Labels"][lock.LEASE] = lease
     swarm.now += 60
     (told,) = take(swarm, BOB)["others"]
-    assert told["ends"] == pytest.approx(lock.OLD_SECONDS, abs=120)
+    assert told["ends"] == pytest.approx(lock.LONGEST_LEASE, abs=120)
     assert "ends in" in lock.line(told)
     assert call(swarm, stack_lock.read, BOB)["lines"]
-    swarm.now += lock.OLD_SECONDS
+    swarm.now += lock.LONGEST_LEASE
     assert take(swarm, BOB)["held"]
 
 
