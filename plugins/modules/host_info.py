@@ -429,13 +429,6 @@ files:
     - A role whose file is as it should be needs no task to find that out.
   returned: always
   type: dict
-exposed:
-  description:
-    - Those of RV(files) that others than their owner can read and that nobody else needs, the
-      compose files of stacks. Earlier versions wrote them so.
-  returned: always
-  type: list
-  elements: str
 hosts:
   description: Names of C(/etc/hosts) with the address that comes first for each.
   returned: always
@@ -540,10 +533,6 @@ WRITTEN_BY_ROLES = (
 )
 
 
-# These files can hold the values of environment variables.
-PRIVATE = WRITTEN_BY_ROLES[-1]
-
-
 def file_hashes() -> dict[str, str]:
     """Return the SHA-256 of each readable file that the roles wrote, by path."""
     hashes: dict[str, str] = {}
@@ -554,15 +543,6 @@ def file_hashes() -> dict[str, str]:
             except OSError:
                 continue
     return hashes
-
-
-def exposed(pattern: str = PRIVATE) -> list[str]:
-    """Return the files matching a pattern that are not private to their owner."""
-    return sorted(
-        path
-        for path in glob.glob(pattern)
-        if os.path.isfile(path) and os.stat(path).st_mode & 0o077
-    )
 
 
 def processes_by_socket() -> dict[str, str]:
@@ -734,7 +714,6 @@ def main() -> None:
         stopped_units=stopped_units(),
         logged_in=logged_in(),
         files=file_hashes(),
-        exposed=exposed(),
         hosts=host_parsers.parse_hosts(read("/etc/hosts") or ""),
         hosts_templates={template: host_parsers.parse_hosts(text)}
         if (text := read(template))

@@ -3,7 +3,7 @@
 """Change single settings in a swarm's Spec, and repair settings that were reset to 0.
 
 The engine treats a posted Spec as complete, so a partial one sets the rest to 0.
-`community.docker.docker_swarm` does that, and earlier versions of this collection used it.
+`community.docker.docker_swarm` does that.
 """
 
 from __future__ import annotations
@@ -99,8 +99,8 @@ def complaint(keys: Sequence[str]) -> str:
     harm = [text for key, text in _HARM.items() if key in keys]
     defaults = ", ".join(f"{key} {in_words(key, DEFAULTS[key])}" for key in keys)
     return (
-        f"settings of the swarm are 0 ({', '.join(keys)}), as switching autolock or a backup with "
-        f"an earlier version left them{': ' if harm else ''}{' and '.join(harm)}. site.yml "
+        f"settings of the swarm are 0 ({', '.join(keys)}), as an update of only some settings "
+        f"leaves them{': ' if harm else ''}{' and '.join(harm)}. site.yml "
         f"restores the defaults: {defaults}."
     )
 

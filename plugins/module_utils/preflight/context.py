@@ -62,8 +62,7 @@ class ClusterContext:
     that a node's packets may come from. `storage_ports` are by host. `builders` must be able to
     build images in this run. `pins` is {label: nodes to choose from}, `specs` is what the inventory
     says of each present node, and `backups` are the volumes to back up, by stack. `stopped` are
-    stacks. `exposed_files` are compose files that others than root can read: [{key: host, value:
-    paths}]. `workers` and `zones` say whether there are workers, and whether each node has a zone.
+    stacks. `workers` and `zones` say whether there are workers, and whether each node has a zone.
     `postgres` are the present nodes that have the label of that stack. `registry_down` has the
     host name of the registry's node while that node is dead.
     """
@@ -81,7 +80,6 @@ class ClusterContext:
     specs: list[dict[str, Any]]
     backups: dict[str, list[dict[str, Any]]]
     stopped: list[str]
-    exposed_files: list[dict[str, Any]]
     encryption: bool
     workers: bool
     zones: bool
@@ -147,11 +145,6 @@ def cluster_context(
         specs=node_specs(variables, present, pins, hosts.plan.get("replace", ())),
         backups={name: inputs["backup"] for name, inputs in stacks.items()},
         stopped=[name for name, stack in running.items() if _is_stopped(stack)],
-        exposed_files=[
-            {"key": name, "value": files}
-            for name in present
-            if (files := hosts.facts(name).get("exposed"))
-        ],
         encryption=flag(values, "swarm_encryption", flag(first, "swarm_encryption", True)),
         workers=bool(run.workers),
         zones=all("zone" in one["labels"] for one in node_specs(variables, run.nodes, {})),

@@ -117,7 +117,7 @@ class ProbeFolder:
         """Return whether a probe is running in this folder."""
         head = self._head()
         # The pid may have been reused, for example after a power loss.
-        pid, since = head.get("pid", 0), head.get("begun", "in an earlier version")
+        pid, since = head.get("pid", 0), head.get("begun", "")
         return pid > 0 and runs(pid, since) and not self._done.exists()
 
     def has_ended(self) -> bool:

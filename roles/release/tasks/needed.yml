@@ -1,5 +1,5 @@
 ---
-# For site.yml, where the stack does not run as its files say, or earlier versions left files open.
+# For site.yml, where the stack does not run as its files say.
 - name: Stop a dry run here where there is no cluster yet
   ansible.builtin.meta: end_host
   when: ansible_check_mode and not survey_plan.exists
@@ -27,16 +27,6 @@
   ansible.builtin.meta: end_host
   when: __stack in __cluster.stopped
   tags: [images, stack]
-
-- name: Restrict world-readable stack files to root
-  ansible.builtin.file:
-    path: "{{ item.1 }}"
-    mode: "0600"
-  delegate_to: "{{ item.0.key }}"
-  loop: "{{ __cluster.exposed_files | subelements('value') }}"
-  loop_control:
-    label: "{{ item.0.key }}: {{ item.1 }}"
-  tags: [stack]
 
 - name: Release the stack
   ansible.builtin.include_tasks: do/release.yml

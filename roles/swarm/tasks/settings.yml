@@ -1,5 +1,5 @@
 ---
-# Earlier versions, and whoever else posts a part of the settings, leave the rest at 0.
+# A client that posts only a part of the settings leaves the rest at 0.
 - name: Settings | Update the swarm's settings
   monsterstack.swarm.swarm_settings:
     repair: true

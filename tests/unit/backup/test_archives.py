@@ -23,7 +23,6 @@ INFO: dict[str, Any] = {
     "swarm": {"state": "active", "node_addr": "", "node_id": "id", "nodes": []},
     "addresses": [],
     "stacks": {},
-    "exposed": [],
 }
 DECIDED: dict[str, Any] = {
     "exists": True,

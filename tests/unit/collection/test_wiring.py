@@ -350,7 +350,6 @@ def test_an_operation_takes_the_clusters_lock_before_it_touches_anything(
         "swarm": {"state": "active", "node_addr": "", "nodes": []},
         "addresses": [],
         "stacks": {},
-        "exposed": [],
     }
     decided = {
         "exists": True,

@@ -109,7 +109,6 @@ CLUSTERS = {
     "zones": (hosts(variables={"zone": "a"}), {"zones": True}),
     "no encryption": (hosts(variables={"swarm_encryption": "no"}), {"encryption": False}),
     "a group edge": (hosts(groups={"edge": ["w1"]}), {"edge_addresses": {"w1": "10.0.0.2"}}),
-    "open files": (hosts(exposed=["/a"]), {"exposed_files": [{"key": "m1", "value": ["/a"]}]}),
     "a dead registry": (hosts(swarm={"nodes": [DEAD]}), {"registry_down": ["m9"]}),
 }
 

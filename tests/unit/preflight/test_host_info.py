@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any, ClassVar
 
 import pytest
@@ -10,25 +9,6 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.action.host_info import facts_of
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import engine_facts
-from ansible_collections.monsterstack.swarm.plugins.modules.host_info import PRIVATE, exposed
-
-MODES = {"of earlier versions": (0o644, True), "a group's": (0o640, True), "ours": (0o600, False)}
-
-
-@pytest.mark.parametrize(("mode", "named"), MODES.values(), ids=MODES)
-def test_a_compose_file_that_others_can_read_is_reported(
-    tmp_path: Path, mode: int, named: bool
-) -> None:
-    file = tmp_path / "shop" / "compose.yml"
-    file.parent.mkdir()
-    file.write_text("services: {}\n")
-    file.chmod(mode)
-    assert exposed(f"{tmp_path}/*/compose.yml") == ([str(file)] if named else [])
-
-
-def test_the_permission_check_covers_the_compose_files_of_stacks() -> None:
-    assert PRIVATE.endswith("/stacks/*/compose.yml")
-
 
 # Parts of what a manager with Docker 26.1 answers, for one service that is bound to a label.
 INFO = {

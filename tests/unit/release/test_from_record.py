@@ -29,7 +29,7 @@ def play(tmp_path, playbook, files):
         (shop / name).write_text(text)
     plan = {**PLAN, "plan": {"web": {"action": "changed"}}, "registries": []}
     answers = {
-        f"{OURS}.host_info": [({}, info("m1", exposed=[], files={}))],
+        f"{OURS}.host_info": [({}, info("m1", files={}))],
         f"{OURS}.cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
         f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}.stack_lock": [({}, RUNNING)],

@@ -61,7 +61,7 @@ def release(tmp_path, playbook, *options, files=None, compared=(), verdicts=(), 
     shop.mkdir(parents=True)
     for name, text in (files or PLAIN).items():
         (shop / name).write_text(text)
-    facts = info("m1", exposed=[], files={}, releases={"shop": RUNNING}, locks=[])
+    facts = info("m1", files={}, releases={"shop": RUNNING}, locks=[])
     image = {"name": "web", "tag": "2", "exists": True, "digest": NEW, "ref": f"web:2@{NEW}"}
     report = {"requests": 90, "failed": 0, "longest_gap": 0.1, "duration": 4.5}
     answers = {

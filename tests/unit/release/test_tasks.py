@@ -59,7 +59,7 @@ def test_a_rollback_selects_its_release_under_the_stacks_lock(
     info = {"engine": {"installed": True, "running": True}, "swarm": {"state": "active"}}
     answers: Answers = {
         f"{OURS}.preflight": [({}, {})],
-        f"{OURS}.host_info": [({}, {**info, "addresses": [], "stacks": {}, "exposed": []})],
+        f"{OURS}.host_info": [({}, {**info, "addresses": [], "stacks": {}})],
         f"{OURS}.cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
         f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}.stack_lock": [({}, running)],

@@ -11,7 +11,7 @@
 
 - name: End here if nothing has changed
   ansible.builtin.meta: end_role
-  when: __release_settled and __cluster.exposed_files | length == 0
+  when: __release_settled
   tags: [always]
 
 - name: Release the stack if needed
