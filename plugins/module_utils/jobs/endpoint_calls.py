@@ -49,7 +49,7 @@ def _service(node: Node, order: Stop | None) -> Api:
         "TaskTemplate": {
             "ContainerSpec": {
                 "Image": IMAGE,
-                "Command": ["/usr/bin/python3", "-Sm", "swarm_jobs.cluster.endpoint_node"],
+                "Command": ["/usr/bin/python3", "-Sm", "swarm_jobs.jobs.endpoint_node"],
                 "Args": [json.dumps(asdict(order))] if order else [],
                 "Dir": FOLDER,
                 "Mounts": [

@@ -52,12 +52,10 @@ __scheduled_jobs_sources:
   - stackfile/schedule.py
   - stackfile/start_order.py
   - stackfile/yaml_parser.py
-# Units and other nodes call the program by these names. They are written after the files that they run.
-__scheduled_jobs_entry_points: [cluster/endpoint_node.py, cluster/endpoint_repair.py, cluster/job_runner.py]
 __scheduled_jobs_origins: "{{ [role_path ~ '/../../plugins/module_utils/'] | product(__scheduled_jobs_sources) | map('join') | list
-  + [role_path ~ '/files/'] | product(__scheduled_jobs_entry_points + __scheduled_jobs_units) | map('join') | list }}"
+  + [role_path ~ '/files/'] | product(__scheduled_jobs_units) | map('join') | list }}"
 __scheduled_jobs_unit_files: "{{ ['/etc/systemd/system/'] | product(__scheduled_jobs_units) | map('join') | list }}"
 __scheduled_jobs_program_files: "{{ [__scheduled_jobs_folder ~ '/swarm_jobs/']
-  | product(__scheduled_jobs_sources + __scheduled_jobs_entry_points) | map('join') | list }}"
+  | product(__scheduled_jobs_sources) | map('join') | list }}"
 __scheduled_jobs_texts: "{{ query('ansible.builtin.file', *__scheduled_jobs_origins, rstrip=false) }}"
 __scheduled_jobs_digest: "{{ __scheduled_jobs_texts | join | hash('sha256') }}"

@@ -294,26 +294,6 @@ def test_the_role_installs_all_that_the_program_imports(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("entry_point", "program"),
-    [
-        ("job_runner", "runner"),
-        ("endpoint_repair", "endpoint_repair"),
-        ("endpoint_node", "endpoint_node"),
-    ],
-)
-def test_a_released_entry_point_starts_its_program(tmp_path, entry_point, program):
-    role, package = PROJECT / "roles/scheduled_jobs", tmp_path / "swarm_jobs"
-    variables = yaml.safe_load((role / "vars/main.yml").read_text())
-    assert f"cluster/{entry_point}.py" in variables["__scheduled_jobs_entry_points"]
-    assert f"jobs/{program}.py" in variables["__scheduled_jobs_sources"]
-    shutil.copytree(role / "files/cluster", package / "cluster")
-    (package / "jobs").mkdir()
-    (package / f"jobs/{program}.py").write_text("import sys; print(__name__, *sys.argv[1:])")
-    command = [sys.executable, "-ESm", f"swarm_jobs.cluster.{entry_point}", "order"]
-    assert subprocess.check_output(command, cwd=tmp_path, text=True) == "__main__ order\n"
-
-
-@pytest.mark.parametrize(
     ("released", "reported", "is_same"),
     [
         pytest.param({}, {"MemorySwappiness": None}, True, id="upgraded to 29.1"),
