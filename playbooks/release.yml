@@ -46,31 +46,18 @@
     stack_secret_key: "{{ __secret_key }}"
     stack_smoke: "{{ __endpoint.smoke | combine({'nodes': __present}) }}"
     stack_canary: "{{ lookup('monsterstack.swarm._context', 'endpoint').canary if canary is defined else {} }}"
-    # Hooks read these released inputs. As play variables they hide the inventory's, and set_fact and an import
-    # override them. A new field of StackConfig needs no alias.
-    stack_before: "{{ stack_resolved_config.before }}"
+    # Tasks of the role stack read these inputs, or the role release overrides them.
     stack_cluster: "{{ stack_resolved_config.cluster }}"
     stack_configs: "{{ stack_resolved_config.configs }}"
     stack_document: "{{ stack_resolved_config.document }}"
     stack_force: "{{ stack_resolved_config.force }}"
-    stack_hooks: "{{ stack_resolved_config.hooks }}"
-    stack_image_info: "{{ stack_resolved_config.image_info }}"
     stack_images: "{{ stack_resolved_config.images }}"
-    stack_keep_images: "{{ stack_resolved_config.keep_images }}"
-    stack_lint_remarks: "{{ stack_resolved_config.lint_remarks }}"
     stack_lint_rules: "{{ stack_resolved_config.lint_rules }}"
     stack_nodes: "{{ stack_resolved_config.nodes }}"
-    stack_pipeline: "{{ stack_resolved_config.pipeline }}"
-    stack_recorded: "{{ stack_resolved_config.recorded }}"
-    stack_recreate: "{{ stack_resolved_config.recreate }}"
-    stack_registries: "{{ stack_resolved_config.registries }}"
     stack_release_tag: "{{ stack_resolved_config.release_tag }}"
-    stack_scale: "{{ stack_resolved_config.scale }}"
     stack_secrets_kept: "{{ stack_resolved_config.secrets_kept }}"
-    stack_serial: "{{ stack_resolved_config.serial }}"
     stack_settings: "{{ stack_resolved_config.settings }}"
     stack_tag_from: "{{ stack_resolved_config.tag_from }}"
-    stack_template: "{{ stack_resolved_config.template }}"
     stack_volumes: "{{ stack_resolved_config.volumes }}"
 
 # After every release, because any of them can bring the first schedule.

@@ -19,13 +19,15 @@ from ..runtime.variables import Variables
 
 PREFIX = "stack_"
 RESOLVED = "stack_resolved_config"
+# The role release sets these inputs where it calls the role stack.
+OVERRIDABLE = ("cluster", "images", "lint_rules")
 
 
 class RoleInputs:
     """Evaluates the role's inputs when they are read, because each may cost lookups.
 
-    A field of stack_resolved_config stands in for the variable of its name, also within templates,
-    where that variable is undefined or still the playbook's alias for the field.
+    A field of stack_resolved_config replaces the variable of its name, also within templates. An
+    OVERRIDABLE variable wins if it is not the playbook's alias for the field.
     """
 
     def __init__(self, templar: Templar) -> None:
@@ -33,7 +35,8 @@ class RoleInputs:
         self._resolved = {
             PREFIX + name: value
             for name, value in templar.template(variables.get(RESOLVED, {})).items()
-            if variables.get(PREFIX + name) in (None, f"{{{{ {RESOLVED}.{name} }}}}")
+            if name not in OVERRIDABLE
+            or variables.get(PREFIX + name) in (None, f"{{{{ {RESOLVED}.{name} }}}}")
         }
         self.variables = {**variables, **self._resolved}
         self.values = Variables(templar, self.variables)

@@ -186,8 +186,7 @@ ALL_INPUTS = "{{ {" + ", ".join(f"'{n}': stack_{n} | default(0)" for n in INPUTS
 
 
 @pytest.mark.extended
-def test_hooks_and_templates_see_the_inputs_of_the_role(tmp_path):
-    """Extra variables, facts and an import override the playbook; the inventory does not."""
+def test_no_variable_overrides_the_resolved_configuration(tmp_path):
     hooks = {"before": "hook.yml", "after": "hook.yml"}
     definition = {**DEFINITION, "hooks": hooks, "images": {"web": "web:2"}}
     definition |= {"settings": {"port": 80}, "secrets": {"token": "sesame"}}
@@ -200,17 +199,17 @@ def test_hooks_and_templates_see_the_inputs_of_the_role(tmp_path):
     playbook = [{"import_playbook": "rolling_update.yml", "vars": {"stack_recreate": ["web"]}}]
     fact = {"ansible.builtin.set_fact": {"stack_serial": 3}}
     playbook.insert(0, {"hosts": "all", "gather_facts": False, "tasks": [fact]})
-    extra = json.dumps({"stack_release_tag": "mine", "stack_timeout": "77"})
+    extra = json.dumps({"stack_timeout": "77"})
     inventory = {"stack_before": ["web"], "stack_who": "ann for {{ stack_images | first }}"}
     done = release(tmp_path, playbook, "-e", extra, files=files, **inventory)
     assert done.code == 0, done.output
     compared, recorded = (call["args"] for call in done.of("stack_release"))
-    assert (compared["serial"], compared["recreate"], compared["jobs"]) == (3, ["web"], [])
-    assert (recorded["tag"], recorded["who"]) == ("mine", "ann for web")
+    assert (compared["serial"], compared["recreate"], compared["jobs"]) == (0, [], [])
+    assert recorded["who"] == "ann for web"
     assert done.of("stack_verdict")[0]["args"]["timeout"] == 77
     seen = json.loads(compared["compose_text"].splitlines()[0].removeprefix("# "))
     for hook in ("before", "converged"):
-        assert json.loads((tmp_path / hook).read_text()) == seen
+        assert json.loads((tmp_path / hook).read_text())["images"] == seen["images"]
     assert_as_recorded("inputs", seen, tmp_path)
 
 
