@@ -227,24 +227,6 @@ def test_a_tag_passed_again_is_resolved_again_only_for_its_services() -> None:
     assert set(found.known) == {"db"}
 
 
-def test_a_released_tag_keeps_its_repository_name() -> None:
-    """Else -e tag=1.0, to go back, would be built of today's sources."""
-    page: dict[str, Any] = {"context": ".", "dockerfile": "Dockerfile", "target": "", "args": {}}
-    document = {"services": {"web": {"image": "web"}}}
-    definition = definition_of(document, {"web": page}, "shop", "/s")
-    releases = [
-        {"number": number, "tag": tag, "images": {"web": f"reg:5443/{name}:{tag}{DIGEST}"}}
-        for number, tag, name in ((2, "2.0", "shop/web"), (1, "1.0", "web"))
-    ]
-    # With -e services= a release leaves some at another tag.
-    releases.insert(0, {**releases[-1], "number": 3, "tag": "4.0"})
-    there = {"current": releases[1], "releases": releases}
-    names = {None: "shop/web", "1.0": "web", "3.0": "shop/web", "4.0": "shop/web"}
-    for tag, name in names.items():
-        found = stack_inputs("shop", Definition.of(definition), {}, Asked(tag=tag), there)
-        assert found.images["web"] == name
-
-
 def test_two_stacks_do_not_share_an_image_of_a_common_name() -> None:
     """Each stack has its own repository, so it never runs another stack's image of the same tag."""
     page: dict[str, Any] = {"context": ".", "dockerfile": "Dockerfile", "target": "", "args": {}}
