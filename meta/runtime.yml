@@ -73,6 +73,8 @@ plugin_routing:
   modules:
     _auto_updates:
       action_plugin: monsterstack.swarm._print_failure
+    _closed_ports:
+      action_plugin: monsterstack.swarm._print_failure
     _engine_unit:
       action_plugin: monsterstack.swarm._print_failure
     _patches:

@@ -67,6 +67,7 @@
       docker_engine_firewall_nodes: "{{ __cluster.all_addresses }}"
       docker_engine_firewall_data_port: "{{ __cluster.data_port }}"
       docker_engine_firewall_node_ports: "{{ __run.node_ports }}"
+      docker_engine_ports_required: false
       docker_engine_firewall_peer_ports: "{{ __cluster.storage_ports[inventory_hostname] }}"
       when: not survey_host.engine.running or survey_host.swarm.state == 'inactive'
     - <<: *archive

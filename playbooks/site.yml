@@ -115,6 +115,7 @@
       docker_engine_firewall_nodes: "{{ __cluster.all_addresses }}"
       docker_engine_firewall_data_port: "{{ __cluster.data_port }}"
       docker_engine_firewall_node_ports: "{{ __run.node_ports }}"
+      docker_engine_ports_required: "{{ 'swarm-ports' not in __run.skipped and not survey_recovers | default(false) }}"
       docker_engine_firewall_peer_ports: "{{ __cluster.storage_ports[inventory_hostname] }}"
     - role: monsterstack.swarm.swarm
       tags: [swarm]

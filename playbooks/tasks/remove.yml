@@ -38,7 +38,7 @@
       else [__removed ~ ': not in the swarm any more. ' ~ ('The disks there were not inspected.' if __gone
         else 'Engine, images and volumes there are as they were.')]
       + (['Take ' ~ __ours | join(', ') ~ ' out of the inventory: else the next site.yml ' ~ ('waits for them' if __gone
-        else 'lets them join again') ~ '. It closes the firewall to them, if that is on.'] if __ours else [])
+        else 'lets them join again') ~ '. After that, site.yml closes the ports of Swarm to them.'] if __ours else [])
       + (['Then run site.yml: what found no other place waits until then. It says what to do with a machine that comes back
         after all.'] if __gone else [])
       + (['If it comes back as something else: systemctl disable --now keepalived there, or it takes the shared address.']

@@ -17,6 +17,7 @@ from ..module_utils.hosts.patches import Pending
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.findings import Finding
 from ..module_utils.model.hosts import InventoryHost, inventory_host, swarm_mtu
+from ..module_utils.model.run import flag
 from ..module_utils.postgres import report as postgres
 from ..plugin_utils.output import node_loss, printing, reports
 from ..plugin_utils.preflight.container_data import ContainerData
@@ -91,6 +92,7 @@ class ActionModule(ControllerAction):
             },
             preflight=[Finding.from_json(data) for data in args["preflight"]],
             stacks=listed_names(task_vars, self._templar),
+            wants_encryption=flag(hostvars[hosts[0].name], "swarm_encryption", True),
         )
         database = postgres.best_report(found["postgres"].values())
         services, states = case.status.get("services", ()), states_by_hostname(case.status)

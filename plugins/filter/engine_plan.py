@@ -57,6 +57,9 @@ options:
   peers:
     description: C(nodes), C(data_port), TCP C(ports) and C(vrrp) to let through ufw or firewalld.
     type: dict
+  closed:
+    description: The C(sources) that alone may reach Swarm's ports, C(data_port) and TCP C(ports).
+    type: dict
   idle:
     description: The C(timeout) of idle connections, and the text of the C(program) that sets it.
     type: dict
@@ -84,7 +87,7 @@ RETURN = r"""
 _value:
   description:
     - C(parts) is what this host needs, of V(peers), V(install), V(configure), V(kernel), V(idle),
-      V(updates), V(metrics), V(workarounds).
+      V(ports), V(updates), V(metrics), V(workarounds).
     - C(packages) are those that it lacks, and C(settings) is C(daemon.json) as it should be.
     - C(kept) says that the engine keeps the settings that somebody else gave it, C(restarts) that a
       node of a running cluster gets new ones.

@@ -28,10 +28,6 @@ options:
     description: UDP port of the overlay networks.
     type: int
     required: true
-  node_ports:
-    description: Published TCP ports that nodes alone may reach.
-    type: list
-    elements: int
     default: []
   peer_ports:
     description: TCP ports of the host itself that the nodes may reach, beside Swarm's.

@@ -273,6 +273,11 @@ firewall:
   description: Whether the collection's rules are C(loaded), and C(enabled) to be loaded at boot.
   returned: always
   type: dict
+ports_closed:
+  description: Whether only nodes reach Swarm's ports, now and after a boot. Null without systemd.
+  returned: always
+  type: bool
+  version_added: 2.0.0
 idle_timeout:
   description: Whether the service that sets the timeout of IPVS is C(running), and C(enabled).
   returned: always
@@ -282,6 +287,8 @@ auto_updates:
   description:
     - The C(modes) of C(docker_engine_security_updates) that the host's configuration matches, and
       whether the program for automatic updates is C(installed) and C(scheduled).
+    - Whether the collection has C(turned_on) apt's updates, and C(prepared) the installation.
+    - The C(disabled_timers) that are not masked.
     - Null without apt or dnf.
   returned: always
   type: dict
@@ -473,6 +480,7 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine
 from ..module_utils.engine.waiting import wait_until
 from ..module_utils.hosts import (
     auto_updates,
+    closed_ports,
     docker_rules,
     dockerd,
     idle,
@@ -524,6 +532,7 @@ WRITTEN_BY_ROLES = (
     "/usr/local/lib/swarm-jobs/repair-endpoints",
     host.SYSCTL_FILE,
     host.UNCHECKED_FILE,
+    *closed_ports.WRITTEN,
     idle.PROGRAM,
     idle.UNIT,
     *metrics_timer.WRITTEN,
@@ -695,6 +704,7 @@ def main() -> None:
         listening_udp=listening("udp", owners),
         ssh={"ports": host_parsers.ssh_ports(listening_tcp, connection), "connection": connection},
         firewall=firewall_state(module),
+        ports_closed=closed_ports.are_closed(),
         idle_timeout=idle.look(),
         auto_updates=updates,
         protections=protections.look({**engine, "auto_updates": updates}),

@@ -7,11 +7,15 @@ import asyncio
 import ipaddress
 import json
 import re
+import shlex
 import subprocess
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 from typing import Any
 
-from tests.machines.cluster import PROJECT, Run, cluster, open_ports
+from tests.machines.cluster import PROJECT, Node, Run, cluster, open_ports
 
 PAGE, REGISTRY, DATA_PORT = 5000, 5443, 7777
 SSH = {"m1": {22}, "w1": {22, 2222}}
@@ -62,3 +66,47 @@ def guard(**more: Any) -> Run:
 def restore_firewall() -> None:
     run = guard()
     assert run.code == 0, run.output
+
+
+# Listens behind the host's firewall for packets with a mark, and says from whom they came.
+LISTEN = """
+import select, socket, time
+socks = [socket.socket(socket.AF_INET, socket.SOCK_RAW, p) for p in (17, 50)]
+seen, end = set(), time.time() + {seconds}
+print("listening", flush=True)
+while time.time() < end:
+    for sock in select.select(socks, [], [], 0.2)[0]:
+        packet = sock.recv(65535)
+        if b"{mark}" in packet:
+            start = (packet[0] & 15) * 4
+            port = packet[9] == 17 and int.from_bytes(packet[start + 2:start + 4], "big")
+            seen.add((socket.inet_ntoa(packet[12:16]), port or "esp"))
+for source, port in sorted(seen, key=str):
+    print(source, port)
+"""
+SEND = """
+import socket
+for port in ({data_port}, 7946):
+    socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b"{mark}", ("{to}", port))
+esp = socket.socket(socket.AF_INET, socket.SOCK_RAW, 50)
+esp.sendto(bytes(8) + b"{mark}", ("{to}", 0))
+"""
+
+
+def as_command(program: str) -> str:
+    return f"python3 -c {shlex.quote(program)}"
+
+
+def arriving(peer: Node, receiver: Node, data_port: int) -> list[str]:
+    """Send to Swarm's UDP ports and by ESP, from a node and from this computer, which is none.
+
+    Return `SOURCE PORT` for what has passed the receiver's rules.
+    """
+    mark = f"mark-{time.time_ns()}"
+    send = SEND.format(mark=mark, to=receiver.address, data_port=data_port)
+    with ThreadPoolExecutor() as pool:
+        heard = pool.submit(receiver.run, as_command(LISTEN.format(seconds=6, mark=mark)))
+        while not heard.done():
+            subprocess.run([sys.executable, "-c", send], check=True)
+            peer.run(as_command(send))
+    return heard.result().splitlines()[1:]

@@ -41,11 +41,11 @@ def succeed(*words):
     return run
 
 
-def test_the_engine_is_protected_by_default_and_no_updates_are_turned_on():
+def test_new_nodes_have_updates_turned_on_with_the_engine_protected():
     for node in cluster().nodes:
         config = node.run("apt-config dump")
         assert 'Unattended-Upgrade::Package-Blacklist:: "docker.io$";' in config
-        assert 'APT::Periodic::Unattended-Upgrade "1";' not in config
+        assert 'APT::Periodic::Unattended-Upgrade "1";' in config
 
 
 def test_pending_work_is_shown_and_only_its_node_is_patched(undo, tmp_path):

@@ -2,17 +2,12 @@
 
 import base64
 import re
-import shlex
-import subprocess
-import sys
-import time
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from tests.machines.cluster import PROJECT, cluster, environment, everything_said_on, run_here
 from tests.machines.kiosk import STORE, assert_no_secret
-from tests.machines.walls import DATA_PORT, PAGE, REGISTRY, SSH, exposed
+from tests.machines.walls import DATA_PORT, PAGE, REGISTRY, SSH, arriving, as_command, exposed
 
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("sight")]
 
@@ -26,46 +21,10 @@ def test_from_outside_only_ssh_and_the_page_are_open():
         assert node.get("/")[0] == 200
 
 
-# Listens behind the host's firewall for packets with a mark, and says from whom they came.
-LISTEN = """
-import select, socket, time
-socks = [socket.socket(socket.AF_INET, socket.SOCK_RAW, p) for p in (17, 50)]
-seen, end = set(), time.time() + {seconds}
-print("listening", flush=True)
-while time.time() < end:
-    for sock in select.select(socks, [], [], 0.2)[0]:
-        packet = sock.recv(65535)
-        if b"{mark}" in packet:
-            start = (packet[0] & 15) * 4
-            port = packet[9] == 17 and int.from_bytes(packet[start + 2:start + 4], "big")
-            seen.add((socket.inet_ntoa(packet[12:16]), port or "esp"))
-for source, port in sorted(seen, key=str):
-    print(source, port)
-"""
-SEND = """
-import socket
-for port in ({data_port}, 7946):
-    socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b"{mark}", ("{to}", port))
-esp = socket.socket(socket.AF_INET, socket.SOCK_RAW, 50)
-esp.sendto(bytes(8) + b"{mark}", ("{to}", 0))
-"""
-
-
-def as_command(program):
-    return f"python3 -c {shlex.quote(program)}"
-
-
 def test_udp_and_esp_of_swarm_are_closed_to_others_and_open_to_nodes():
     m1, w1 = cluster().nodes
-    mark = f"mark-{time.time_ns()}"
-    send = SEND.format(mark=mark, to=w1.address, data_port=DATA_PORT)
-    with ThreadPoolExecutor() as pool:
-        heard = pool.submit(w1.run, as_command(LISTEN.format(seconds=4, mark=mark)))
-        while not heard.done():
-            subprocess.run([sys.executable, "-c", send], check=True)  # this computer is no node
-            m1.run(as_command(send))
     wanted = [f"{m1.address} {port}" for port in ("esp", DATA_PORT, 7946)]
-    assert heard.result().splitlines() == ["listening", *wanted]
+    assert arriving(m1, w1, DATA_PORT) == wanted
 
 
 def test_dockers_api_is_on_no_tcp_port():

@@ -13,5 +13,5 @@ def bucket():
 
 
 @pytest.fixture
-def shop(bucket):
+def shop(bucket):  # noqa: ARG001 (the bucket's fixture deploys the project)
     return servers.Shop()

@@ -11,8 +11,8 @@ from typing import Any
 from .cis import CHECKS
 
 MESH = (
-    "the routing mesh listens on all addresses of a node; docker_engine_firewall closes the "
-    "registry's port to all but nodes and the others to all but docker_engine_published_from "
+    "the routing mesh listens on all addresses of a node; the registry's port is open only to "
+    "nodes, and docker_engine_firewall closes the others to all but docker_engine_published_from "
     "(default: everywhere)"
 )
 # The accepted problems of each check, as (regular expression, reason). The inventory and the

@@ -13,11 +13,12 @@ from typing import Any
 
 from ..backup import report as backups
 from ..edge import route_status
-from ..hosts import updates
+from ..hosts import closed_ports, updates
 from ..jobs import endpoint_report
 from ..jobs import report as scheduled_jobs
 from ..model.check_names import named, skipped
 from ..model.findings import Finding, Level
+from ..release import encryption
 from . import drift, from_preflight, missing_stacks, support
 from .doctor_case import Case, Explained
 from .doctor_credentials import check_certificates, check_edge, check_logins
@@ -49,6 +50,8 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
     findings = [
         *named("node-unresponsive", check_responsive(case, explained)),
         *named("firewall-rules", check_rules(case, explained)),
+        *named("swarm-ports", closed_ports.findings(facts)),
+        *named("network-plain", encryption.findings(case.status) if case.wants_encryption else []),
         *check_hosts(case),
         *_check_network(case, explained),
         *named("cluster-state", check_cluster(case, explained)),

@@ -55,6 +55,7 @@ class Case:
     newer_images: Sequence[Finding] = ()
     stacks: Sequence[str] = ()  # the inventory's list
     container_data: Sequence[Finding] = ()
+    wants_encryption: bool = True  # the inventory's swarm_encryption
 
     @property
     def encrypted(self) -> bool:

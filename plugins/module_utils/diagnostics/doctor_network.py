@@ -127,6 +127,7 @@ def check_paths(case: Case, explained: Explained) -> list[Finding]:
             text += f"{meaning}; {_send_errors(case, pairs, where)}"
             remedy = f"Let {' and '.join(labels)} pass between all nodes: check the firewalls on "
             remedy += "these nodes (nft list ruleset; iptables -S) and at those between them."
+            remedy += " A node that was off while another joined needs site.yml."
             if channels == {ESP} and case.encrypted:
                 remedy += (
                     " On a private network that you trust, swarm_encryption: false needs none."

@@ -243,6 +243,7 @@ def summarise_network(network: Api) -> dict[str, Any]:
     options = network.get("Options") or {}
     return {
         "name": network["Name"],
+        "stack": (network.get("Labels") or {}).get(STACK_LABEL, ""),
         "encrypted": "encrypted" in options,
         "mtu": int(options.get(MTU_OPTION) or 0),
     }

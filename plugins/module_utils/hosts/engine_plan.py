@@ -10,7 +10,16 @@ from typing import Any
 
 from ..engine.host import SYSCTL_FILE
 from ..model.addresses import own_addresses
-from . import auto_updates, idle, metrics_timer, packages, peer_rules, sysctl, workarounds
+from . import (
+    auto_updates,
+    closed_ports,
+    idle,
+    metrics_timer,
+    packages,
+    peer_rules,
+    sysctl,
+    workarounds,
+)
 from .settings import engine_refusals, engine_settings
 
 
@@ -20,7 +29,8 @@ class Wanted:
     of peer_rules.wanted: without them the host's ufw or firewalld is left alone. `idle` are those
     of idle.plan: without them the timeout of idle connections is left alone. `updates` is the
     mode of automatic updates; None leaves their configuration alone. `metrics` asks for the timer
-    that writes the host's metrics. `workarounds` has the sources for workarounds.plan."""
+    that writes the host's metrics. `workarounds` has the sources for workarounds.plan.
+    `closed` has the arguments of closed_ports.Rules.of: without them no port is closed."""
 
     packages: Sequence[str] = ()
     python_packages: Sequence[str] = ()
@@ -34,6 +44,7 @@ class Wanted:
     builds: bool = False
     sysctl: Mapping[str, Any] | None = None
     peers: Mapping[str, Any] | None = None
+    closed: Mapping[str, Any] | None = None
     idle: Mapping[str, Any] | None = None
     updates: str | None = None
     metrics: bool = False
@@ -42,8 +53,9 @@ class Wanted:
 
 @dataclass(frozen=True)
 class Plan:
-    """The role's work on one host. `parts` lists the needed steps: peers, install, configure,
-    kernel, idle, updates. `packages` are missing, and `settings` is the desired daemon.json. `kept`
+    """The role's work on one host. `parts` lists the needed steps: peers, install, ports,
+    configure, kernel, idle, updates.
+    `packages` are missing, and `settings` is the desired daemon.json. `kept`
     means that an engine set up by others keeps its settings, and `restarts` that a running cluster
     node gets new ones. `install`, `upgrade`, `idle` and `updates` hold a packages.Packages, a
     packages.Upgrade, an idle.Plan and an auto_updates.Plan.
@@ -88,6 +100,7 @@ def make_plan(
     )
     install = packages.plan(seen, distribution, request)
     peer_commands = _peer_commands(seen, wanted.peers)
+    closes, port_refusals = _plan_ports(seen, wanted.closed)
     timeout = idle.plan(seen, **wanted.idle) if wanted.idle else idle.Plan()
     updates = (
         auto_updates.Plan() if wanted.updates is None else auto_updates.plan(seen, wanted.updates)
@@ -107,6 +120,7 @@ def make_plan(
     needed = {
         "peers": bool(peer_commands),
         "install": bool(install.missing) or not engine["running"],
+        "ports": closes,
         "workarounds": bool(workaround_files),
         "configure": configures,
         "kernel": seen.get("sysctl_sha256", files.get(SYSCTL_FILE)) != kernel and not kept,
@@ -114,6 +128,7 @@ def make_plan(
         "updates": updates.work,
         "metrics": bool(metrics.files),
     }
+    refusals = [*install.refusals, *port_refusals, *timeout.refusals, *updates.refusals]
     return Plan(
         parts=[part for part, is_needed in needed.items() if is_needed],
         packages=install.missing,
@@ -121,9 +136,7 @@ def make_plan(
         kept=kept,
         # A dry run shows the change in the configure step instead, unless `take_over` is set.
         restarts=configures and in_cluster and (wanted.take_over or not wanted.dry),
-        refusals=[
-            f"{host}: {text}" for text in [*install.refusals, *timeout.refusals, *updates.refusals]
-        ]
+        refusals=[f"{host}: {text}" for text in refusals]
         + (engine_refusals(settings, seen, host) if configures else []),
         distribution=distribution,
         install=asdict(install),
@@ -131,12 +144,15 @@ def make_plan(
         peer_commands=peer_commands,
         idle=asdict(timeout),
         updates=asdict(updates),
-        services=asdict(plan_services(workaround_files, timeout, metrics)),
+        services=asdict(plan_services(workaround_files, timeout, metrics, updates.files)),
     )
 
 
 def plan_services(
-    workaround_files: dict[str, str], timeout: idle.Plan, metrics: metrics_timer.Plan
+    workaround_files: dict[str, str],
+    timeout: idle.Plan,
+    metrics: metrics_timer.Plan,
+    drop_ins: dict[str, str],
 ) -> Services:
     """Combine the units that need work, so that systemd reloads its configuration only once."""
     idle_files = timeout.files if timeout.work else {}
@@ -144,13 +160,23 @@ def plan_services(
     commands = []
     if units := [unit for unit, files in by_unit.items() if files]:
         commands.append(["systemctl", "enable", "--now", *units])  # This reloads systemd too.
-    elif workaround_files:
+    elif workaround_files or drop_ins:
         commands.append(["systemctl", "daemon-reload"])
     if workaround_files:
         commands.append(["systemctl", "restart", f"{workarounds.NAME}.service"])
     # Write the workarounds' files last. If a run is interrupted between writing them and the
     # restart, the next run sees current files and leaves the old program running.
-    return Services({**idle_files, **metrics.files, **workaround_files}, commands)
+    return Services({**idle_files, **metrics.files, **drop_ins, **workaround_files}, commands)
+
+
+def _plan_ports(
+    seen: Mapping[str, Any], closed: Mapping[str, Any] | None
+) -> tuple[bool, list[str]]:
+    """Return whether the step `ports` is needed, and the refusals of its inputs."""
+    try:
+        return bool(closed and closed_ports.has_work(seen, closed_ports.Rules.of(**closed))), []
+    except ValueError as problem:
+        return True, [str(problem)]
 
 
 def _peer_commands(seen: Mapping[str, Any], peers: Mapping[str, Any] | None) -> list[list[str]]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Sequence
 
-from ..model.ports import CLUSTER_PORT, FIREWALL_TABLE, GOSSIP_PORT
+from ..model.ports import FIREWALL_TABLE, SWARM_TCP_PORTS, swarm_udp_ports
 
 TABLE = FIREWALL_TABLE
 # This loads even if the table is missing, which matters because nftables loads a file atomically.
@@ -49,16 +49,15 @@ def rules(
     nodes: Sequence[str],
     ssh_ports: Iterable[int],
     data_port: int,
-    node_ports: Iterable[int] = (),
     published_from: Sequence[str] = EVERYWHERE,
     extra: Iterable[str] = (),
     peer_ports: Iterable[int] = (),
 ) -> str:
     """Return the nftables file for traffic to the host and traffic forwarded to containers.
 
-    `nodes` are all nodes' addresses. Only nodes may reach the published TCP ports `node_ports` and
-    the host's TCP ports `peer_ports`. The networks `published_from` may reach the other published
-    ports. `extra` are the operator's input rules, which come before the collection's.
+    `nodes` are all nodes' addresses. Only nodes may reach the host's TCP ports `peer_ports`. The
+    networks `published_from` may reach the published ports, except those that closed_ports.py
+    closes. `extra` are the operator's input rules, which come before the collection's.
     """
     inside = networks(nodes, "docker_engine_firewall_nodes")
     world = networks(published_from, "docker_engine_published_from")
@@ -70,8 +69,8 @@ def rules(
         *_set("nodes", inside),
         *_set("published", world),
         "  chain swarm {",
-        f"    tcp dport {_ports({CLUSTER_PORT, GOSSIP_PORT, *peer_ports})} accept",
-        f"    udp dport {_ports({GOSSIP_PORT, data_port})} accept",
+        f"    tcp dport {_ports({*SWARM_TCP_PORTS, *peer_ports})} accept",
+        f"    udp dport {_ports(swarm_udp_ports(data_port))} accept",
         # VRRP is given as 112, because not every host has a list of protocol names.
         "    meta l4proto { esp, 112 } accept",
         "  }",
@@ -89,15 +88,10 @@ def rules(
         f"    tcp dport {_ports(ssh_ports)} accept",
         *_from("nodes", inside, "jump swarm"),
         "  }",
-        "  # What is published is forwarded, to Docker's bridges; by then its port may be another",
-        "  # one, so the port that the client asked for counts.",
+        "  # What is published is forwarded, to Docker's bridges.",
         "  chain published {",
         *(f'    iifname "{bridge}" return' for bridge in BRIDGES),
         *_from("nodes", inside, "return"),
-    ]
-    if ports := sorted(set(node_ports)):
-        lines.append(f"    meta l4proto tcp ct original proto-dst {_ports(ports)} drop")
-    lines += [
         # Traffic without DNAT is routed straight to a container, not to a published port. br-* is
         # exempt, because such a bridge may be an uplink.
         *_from("published", world, f"{DOCKERS} ct status dnat return"),

@@ -14,7 +14,7 @@ import re
 from collections.abc import Collection, Iterable
 from typing import Any
 
-from ..model.ports import CLUSTER_PORT, GOSSIP_PORT
+from ..model.ports import SWARM_TCP_PORTS, swarm_udp_ports
 from .system import read
 
 COMMENT = "monsterstack.swarm"
@@ -27,7 +27,8 @@ def wanted(
     nodes: Iterable[str], data_port: int, vrrp: bool = False, more: Iterable[int] = ()
 ) -> list[str]:
     """The rules that let these addresses in; `more` are further TCP ports."""
-    ports = [f"{CLUSTER_PORT}/tcp", f"{GOSSIP_PORT}/tcp", f"{GOSSIP_PORT}/udp", f"{data_port}/udp"]
+    ports = [f"{port}/tcp" for port in SWARM_TCP_PORTS]
+    ports += [f"{port}/udp" for port in swarm_udp_ports(data_port)]
     channels = [*ports, *(f"{port}/tcp" for port in more), "esp", *(["vrrp"] if vrrp else [])]
     return [f"{address} {channel}" for address in nodes for channel in channels]
 

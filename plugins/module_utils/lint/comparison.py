@@ -35,6 +35,7 @@ from ..records.stored import Record, current_record, read_records
 from ..release import (
     changes,
     deployable,
+    encryption,
     jobs,
     manual_changes,
     obstacles,
@@ -90,6 +91,7 @@ class Options:
     is_rollback: bool = False  # it has none of today's values either
     schedule: Api = field(default_factory=dict)  # as in definition.yml
     is_preview: bool = False
+    encrypts: bool = False  # new networks are encrypted
     pulls: bool = False  # the manager may pull images, to read them
     node_volumes: Sequence[str] = ()  # the names of the volumes on the nodes' disks
     network_mounts: Api = field(default_factory=dict)  # see volumes.Cluster
@@ -214,6 +216,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     given_sha256 = history.given_sha256(text, options.jobs, volume_options, options.schedule)
     given, warnings = stack_client.parse_output(*tools.stack_config(text))
     written = given = jobs.with_conditions(given, text)
+    given = _with_encryption(view, given)
     given, port_findings, port_lines = _with_private_ports(view, text, given)
     given = _with_schedules(view, _with_images(view, given, tools), tools)
     if volume_options is not None:
@@ -282,6 +285,16 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         ],
         steps=isolated.steps + comparison.steps,
     )
+
+
+def _with_encryption(view: _StackView, given: dict[str, Any]) -> dict[str, Any]:
+    if not view.options.encrypts:
+        return given
+    networks = view.engine.get("/networks", filters=stack_filter(view.stack))
+    recreate = view.options.recreate
+    services = view.engine.get("/services") if recreate else ()
+    tasks = view.snapshot.tasks
+    return encryption.for_release(view.stack, given, services, tasks, networks, recreate)
 
 
 def _with_private_ports(
@@ -475,11 +488,11 @@ def _spread(view: _StackView, entries: Changes) -> dict[str, Any]:
 
 def _obstacles(view: _StackView, document: Api, entries: Changes) -> obstacles.Obstacles:
     """Return the obstacles of a deployment, and mark recreated services as changed."""
-    if all(entry["action"] == "unchanged" for entry in entries.values()):
+    recreate = view.options.recreate
+    if not recreate and all(entry["action"] == "unchanged" for entry in entries.values()):
         return obstacles.Obstacles()
     services, tasks = view.engine.get("/services"), view.snapshot.tasks
     networks = view.engine.get("/networks", filters=stack_filter(view.stack))
-    recreate = view.options.recreate
     found = obstacles.find(view.stack, document, services, tasks, networks, recreate)
     for name in found.services:
         if entries.get(name, {}).get("action") == "unchanged":

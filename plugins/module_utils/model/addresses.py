@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 # The variable in which the playbooks register each host's host_info.
@@ -171,13 +171,17 @@ def usable(text: object) -> str | None:
 def node_set(
     hostvars: Mapping[str, Mapping[str, Any]],
     nodes: Iterable[str],
+    replaced: Collection[str] = (),
 ) -> list[str]:
     """Return every literal source address that a node's packets may have. The addresses come from
     the inventory, the hosts' interfaces and the Swarm.
 
     The managers supply the address of an unresponsive node, which needs access when it returns.
+    `replaced` are the IDs of members that the run removes.
     """
     found: set[str | None] = set()
+    members: set[str | None] = set()
+    former: set[str | None] = set()
     nodes = list(nodes)
     for name in nodes:
         variables = hostvars[name]
@@ -186,8 +190,10 @@ def node_set(
         found |= {usable(reached_at(name, variables)), usable(swarm.get("node_addr"))}
         found.add(usable(swarm_address(name, variables, info)))
         found |= {usable(address) for address in own_addresses(info)}
-        found |= {usable(node.get("addr")) for node in swarm.get("nodes") or []}
-        found |= {usable(manager.rpartition(":")[0]) for manager in swarm.get("managers") or []}
+        for node in swarm.get("nodes") or []:
+            (former if node.get("id") in replaced else found).add(usable(node.get("addr")))
+        members |= {usable(manager.rpartition(":")[0]) for manager in swarm.get("managers") or []}
+    found |= members - former
     # A virtual IP is not a source address, and may move to another node.
     moving = [hostvars[name].get("virtual_address") or [] for name in nodes]
     given = [text for one in moving for text in (one if isinstance(one, list) else [one])]

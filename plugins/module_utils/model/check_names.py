@@ -76,6 +76,8 @@ CHECKS: dict[str, Check] = {
             "image-updates": "nothing; without `auto_pull`, it warns of newer images",
             "network-addresses": "nothing; it warns of a network or address pool that is 80% full",
             "firewall-rules": "an engine that has lost its iptables rules",
+            "swarm-ports": "a node whose Swarm ports are open to others",
+            "network-plain": "a stack's unencrypted network on several nodes",
             "cluster-state": "a node that is down or outside the swarm, or a lost manager",
             "stack-recovery": "a release of a stack whose data a recovery has not brought back yet",
             "stack-missing": "nothing; it warns of a listed stack that is not deployed",

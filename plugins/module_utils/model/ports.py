@@ -6,5 +6,10 @@ from __future__ import annotations
 
 CLUSTER_PORT, GOSSIP_PORT = 2377, 7946
 DATA_PORT = 4789  # of the overlay networks (VXLAN), unless the Swarm was made with another one
+SWARM_TCP_PORTS = (CLUSTER_PORT, GOSSIP_PORT)
 # The nftables table in which the role docker_engine filters a node's ports.
 FIREWALL_TABLE = "inet monsterstack_swarm"
+
+
+def swarm_udp_ports(data_port: int) -> tuple[int, int]:
+    return GOSSIP_PORT, data_port

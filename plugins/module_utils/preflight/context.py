@@ -131,11 +131,12 @@ def cluster_context(
     has_registry = run.managed_registry and not run.loads
     nodes = (seen.get("swarm", {}).get("nodes") or ()) if has_registry and not repairs else ()
     processors = (hosts.facts(name).get("os", {}).get("arch") for name in present)
+    replaced = [entry["id"] for entry in plan.get("replace", ())]
     return ClusterContext(
         present=present,
         by_hostname=by_hostname,
         architectures=list(dict.fromkeys(filter(None, processors))),
-        all_addresses=node_set(variables, run.nodes),
+        all_addresses=node_set(variables, run.nodes, replaced),
         edge_addresses=node_addresses(variables, hosts.edge, "nodes"),
         data_port=swarm_data_port(variables, run.nodes),
         mtu=swarm_mtu(variables, run.nodes),

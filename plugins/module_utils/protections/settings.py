@@ -17,6 +17,7 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ..hosts.auto_updates import AUTO
 from ..model.findings import Finding, error
 from ..model.text import listed_in
 from .node import count_receivers, fingerprint, with_commands
@@ -79,7 +80,7 @@ RECEIVERS = Measure(lambda v: count_receivers(v) if isinstance(v, Mapping) else 
 INCLUSIONS = Measure(_texts, lambda in_force, wanted: not set(in_force) <= set(wanted))
 EXCLUSIONS = Measure(_texts, lambda in_force, wanted: not set(wanted) <= set(in_force))
 SOURCES = Measure(_texts, _admits_more)
-MODE = Measure(str, lambda modes, wanted: wanted not in listed_in(modes))
+MODE = Measure(str, lambda modes, wanted: wanted not in (AUTO, *listed_in(modes)))
 
 
 @dataclass(frozen=True)

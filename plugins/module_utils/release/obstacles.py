@@ -89,7 +89,7 @@ def find(
             f"To accept that, add -e recreate={','.join(sorted({*blocked, *recreate}))}"
         )
 
-    wanted = _networks(stack, parsed)
+    wanted = dict(own_networks(stack, parsed).values())
     for network in networks:
         full = network["Name"]
         if full not in wanted or not (keys := differences(wanted[full], network)):
@@ -179,12 +179,12 @@ def differences(body: Api, network: Api) -> list[str]:
     return keys + [key for key in flags if bool(body.get(key)) != bool(network.get(key.title()))]
 
 
-def _networks(stack: str, parsed: compose.Compose) -> dict[str, Api]:
-    """The definitions of the networks that Docker's client would create, by name in Swarm."""
+def own_networks(stack: str, parsed: compose.Compose) -> dict[str, tuple[str, Api]]:
+    """Return the name in Swarm and the definition of each network that Docker's client creates."""
     used = {name for one in parsed.services.values() for name in one.networks or ("default",)}
-    bodies = {name: parsed.networks.get(name) or {} for name in used}
+    bodies = {name: parsed.networks.get(name) or {} for name in sorted(used)}
     return {
-        str(body.get("name") or f"{stack}_{name}"): body
+        name: (str(body.get("name") or f"{stack}_{name}"), body)
         for name, body in bodies.items()
         if not body.get("external")
     }

@@ -47,6 +47,7 @@ from ...module_utils.preflight.context import (
 from ...module_utils.preflight.edge import check_edge_values
 from ...module_utils.release import values_only
 from ...module_utils.release.config import StackConfig
+from ...module_utils.release.encryption import encrypted
 from ...module_utils.release.inputs import needs_login
 from ...module_utils.stackfile import databases, private_ports
 from ...module_utils.stackfile.compose import parse
@@ -390,6 +391,9 @@ class Context:
     def draft(self) -> Any:
         """The future stack file, still without digests and the full names of secrets."""
         document = private_ports.declaring(self._rendered(), self.stack.definition.public_ports)
+        if self.cluster.encryption:
+            with contextlib.suppress(ComposeError):  # preflight reports it
+                document = encrypted(self.stack.name, document)
         if names := self.stack.definition.schedule:
             with contextlib.suppress(ComposeError):  # preflight reports it, and unknown names
                 return without_replicas(document, parse(document).services.keys() & set(names))

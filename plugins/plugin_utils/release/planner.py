@@ -216,5 +216,6 @@ def _comparison_options(
         is_rollback=bool(config.recorded),
         schedule=config.schedule,
         is_preview=config.is_preview,
+        encrypts=config.encryption,
         pulls=_pulls(request),
     ), lines

@@ -51,12 +51,18 @@ docker_engine_sysctl:
 # the timeout, which leaves the kernel's 900 seconds. A change restarts neither Docker nor a task.
 docker_engine_idle_timeout: 10800
 
-# Automatic security updates: nightly, never, or unmanaged, which keeps the host's own setting. With any value,
-# automatic updates leave the engine's packages and services alone, and never reboot.
-docker_engine_security_updates: unmanaged
+# Automatic security updates: nightly, never, or unmanaged, which keeps the host's own setting. auto is nightly for a host
+# that is in no swarm yet, and changes nothing on the others. With any value, automatic updates leave the engine's
+# packages and services alone, and never reboot.
+docker_engine_security_updates: auto
+
+# Addresses and networks that may reach Swarm's ports and the registry, beside the nodes.
+docker_engine_swarm_ports_from: []
+# Whether the role fails on a host that cannot close these ports; the playbook passes it in.
+docker_engine_ports_required: true
 
 # A host firewall with nftables: off, because many hosts have one. When on, it lets in SSH, what
-# Docker publishes, and from the cluster's nodes alone the ports of Swarm and of the registry. New
+# Docker publishes, and Swarm's ports from the cluster's nodes. New
 # rules are kept only if a new login succeeds under them; else the host takes them back.
 docker_engine_firewall: false
 # Networks from which published ports can be reached; nodes always reach them. The controller has to

@@ -88,9 +88,18 @@ argument_specs:
         description: Seconds for which Swarm's load balancers keep an idle TCP connection, up to 432000; 0 leaves the kernel's 900.
       docker_engine_security_updates:
         type: str
-        default: unmanaged
-        choices: [unmanaged, nightly, never]
-        description: Whether security updates are installed automatically. V(unmanaged) keeps the host's own setting.
+        default: auto
+        choices: [auto, unmanaged, nightly, never]
+        description: Automatic security updates. V(auto) turns them on for new nodes, and V(unmanaged) keeps the host's own setting.
+      docker_engine_swarm_ports_from:
+        type: list
+        elements: str
+        default: []
+        description: Addresses and networks that may reach Swarm's ports and the registry, beside the nodes.
+      docker_engine_ports_required:
+        type: bool
+        default: true
+        description: Whether the role fails on a host that cannot close Swarm's ports.
       docker_engine_firewall:
         type: bool
         default: false

@@ -9,7 +9,7 @@
 
 - name: Automatic updates | Protect the engine from automatic updates
   monsterstack.swarm._auto_updates:
-    mode: "{{ docker_engine_security_updates }}"
+    mode: "{{ __docker_engine_plan.updates.mode }}"
   changed_when: true  # the plan has found a difference, which a dry run must report also if only the package is missing
 
 # unattended-upgrades comes after the configuration, because it is active once it is installed.

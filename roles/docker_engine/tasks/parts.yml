@@ -10,7 +10,7 @@
 - name: Apply the plan
   vars:
     __docker_engine_plan: "{{ __docker_engine_stored_plan }}"
-    __docker_engine_services_due: "{{ __docker_engine_plan.parts | select('in', ['workarounds', 'idle', 'metrics']) | length > 0 }}"
+    __docker_engine_services_due: "{{ __docker_engine_plan.parts | select('in', ['workarounds', 'idle', 'metrics', 'updates']) | length > 0 }}"
   block:
     - name: Validate the settings
       ansible.builtin.import_tasks: refuse.yml
@@ -31,6 +31,15 @@
     - name: Install Docker Engine
       ansible.builtin.include_tasks: install.yml
       when: "'install' in __docker_engine_plan.parts"
+
+    # The engine's packages have brought iptables.
+    - name: Close Swarm's ports to all but the nodes
+      monsterstack.swarm._closed_ports:
+        sources: "{{ __docker_engine_closed.sources }}"
+        data_port: "{{ __docker_engine_closed.data_port }}"
+        ports: "{{ __docker_engine_closed.ports }}"
+        required: "{{ docker_engine_ports_required }}"
+      when: "'ports' in __docker_engine_plan.parts"
 
     # A node with overlay networks needs the workarounds before its engine restarts.
     - name: Set up the workarounds, the idle timeout and the metrics on a cluster node

@@ -12,7 +12,7 @@
     files: "{{ __docker_engine_plan.services.files }}"
     commands: "{{ __docker_engine_plan.services.commands }}"
   # Only the idle timeout has a setting to show.
-  diff: "{{ ansible_diff_mode and __docker_engine_plan.parts | select('in', ['workarounds', 'metrics']) | length == 0 }}"
+  diff: "{{ ansible_diff_mode and __docker_engine_plan.parts | select('in', ['workarounds', 'metrics', 'updates']) | length == 0 }}"
   vars:
     ansible_no_target_syslog: true  # the journal would get the whole programs
   when: __docker_engine_plan.services.files | length > 0

@@ -7,6 +7,7 @@ __docker_engine_plan: "{{ docker_engine_host | monsterstack.swarm.engine_plan(in
   source=docker_engine_source, version=docker_engine_version, builds=docker_engine_builds | bool,
   peers={'nodes': docker_engine_firewall_nodes, 'data_port': docker_engine_firewall_data_port | int,
     'ports': docker_engine_firewall_peer_ports, 'vrrp': virtual_address is defined} if docker_engine_open_ports | bool else none,
+  closed=__docker_engine_closed if docker_engine_firewall_nodes else none,
   sysctl=docker_engine_sysctl, firewall=docker_engine_firewall | bool,
   idle={'timeout': docker_engine_idle_timeout, 'program': __docker_engine_sources['idle_timeout.py']}, workarounds=__docker_engine_sources,
   updates=docker_engine_security_updates | string, metrics=true, take_over=docker_engine_take_over | bool, dry=ansible_check_mode) }}"
@@ -14,6 +15,11 @@ __docker_engine_plan: "{{ docker_engine_host | monsterstack.swarm.engine_plan(in
 # named here they would be made on every host, also where the firewall is off.
 __docker_engine_guards: "{{ lookup('ansible.builtin.vars', '__docker_engine_firewall_differs') if docker_engine_firewall | bool
   else __docker_engine_firewall_unit in docker_engine_host.files }}"
+
+__docker_engine_closed:
+  sources: "{{ docker_engine_firewall_nodes + [docker_engine_swarm_ports_from] | flatten }}"
+  data_port: "{{ docker_engine_firewall_data_port | int }}"
+  ports: "{{ docker_engine_firewall_node_ports }}"
 
 __docker_engine_sources:
   idle_timeout.py: "{{ lookup('ansible.builtin.file', role_path ~ '/files/idle_timeout.py', rstrip=false) }}"
@@ -39,7 +45,7 @@ __docker_engine_firewall_unit_text: "{{ lookup('ansible.builtin.file', role_path
 __docker_engine_firewall_path: /etc/monsterstack-swarm-firewall.nft
 __docker_engine_ssh_ports: "{{ [docker_engine_firewall_ssh_port | int] + docker_engine_host.ssh.ports }}"
 __docker_engine_firewall_text: "{{ docker_engine_firewall_nodes | monsterstack.swarm.firewall_rules(ssh_ports=__docker_engine_ssh_ports,
-  data_port=docker_engine_firewall_data_port | int, node_ports=docker_engine_firewall_node_ports | map('int') | list,
+  data_port=docker_engine_firewall_data_port | int,
   published_from=docker_engine_published_from, extra=docker_engine_firewall_rules, peer_ports=docker_engine_firewall_peer_ports) }}"
 # The files, or what is in force now and at the next boot.
 __docker_engine_firewall_differs: "{{ not (docker_engine_host.firewall.loaded and docker_engine_host.firewall.enabled)

@@ -13,6 +13,12 @@
     files: "{{ {__swarm_unchecked_file: ''} }}"
   when: inventory_hostname in __swarm_joining and swarm_host_info | length > 0
 
+# A recovery, or a run with this role's tag alone, has not told the hosts of each other.
+- name: Join | Let the nodes reach each other's ports
+  monsterstack.swarm._closed_ports:
+    sources: "{{ swarm_node_addresses.values() | list }}"
+  when: swarm_node_addresses | length > 0
+
 # Docker itself would try for a minute, and then report a timeout without the port.
 - name: Join | Test the connection to the manager
   ansible.builtin.wait_for:

@@ -13,6 +13,7 @@ IDLE, TIMER = "monsterstack-swarm-idle-timeout.service", "swarm-metrics.timer"
 RESTART = "restart swarm-missed-stops.service"
 COMMANDS = {
     "": [],
+    "updates": ["daemon-reload"],
     "idle": [f"enable --now {IDLE}"],
     "workarounds": ["daemon-reload", RESTART],
     "metrics workarounds": [f"enable --now {TIMER}", RESTART],
@@ -26,6 +27,7 @@ def test_only_outdated_units_are_written_and_started(due, commands):
         {"workarounds": ""} if "workarounds" in due else {},
         idle.Plan(work="idle" in due, files={"idle": ""}),
         metrics_timer.Plan({"metrics": ""} if "metrics" in due else {}),
+        {"updates": ""} if "updates" in due else {},
     )
     assert list(services.files) == due.split()
     assert services.commands == [["systemctl", *command.split()] for command in commands]

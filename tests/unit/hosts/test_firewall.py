@@ -29,7 +29,7 @@ RULES: dict[str, tuple[dict[str, Any], list[str], list[str]]] = {
             'ip saddr @published4 oifname { "docker0", "docker_gwbridge" } ct status dnat return',
             'oifname { "docker0", "docker_gwbridge" } drop',
         ],
-        ["nodes6", "proto-dst"],
+        ["nodes6"],
     ),
     "SSH on other ports": ({"ssh_ports": [2222, 22, 2222]}, ["tcp dport { 22, 2222 } accept"], []),
     "another data port": ({"data_port": 7777}, ["udp dport { 7777, 7946 } accept"], ["4789"]),
@@ -37,11 +37,6 @@ RULES: dict[str, tuple[dict[str, Any], list[str], list[str]]] = {
         {"nodes": ["2001:db8::1"]},
         ["elements = { 2001:db8::1 }", "ip6 saddr @nodes6 jump swarm"],
         ["nodes4"],
-    ),
-    "a port for nodes alone": (
-        {"node_ports": [5443]},
-        ["meta l4proto tcp ct original proto-dst { 5443 } drop"],
-        [],
     ),
     "published for some": (
         {"published_from": ["10.0.0.0/8", "10.1.0.0/16", "2001:db8::/32"]},

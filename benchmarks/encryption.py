@@ -1,0 +1,78 @@
+"""What an encrypted overlay network costs: pgbench on one node, and PostgreSQL on another.
+
+    source bin/lib.sh; ensure_venv dev; molecule create -s servers
+    python -m benchmarks.encryption
+
+The same server is on a plain and an encrypted network, and the runs alternate between them.
+"""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import re
+import statistics
+from collections.abc import Iterator
+from functools import partial
+
+from benchmarks.suite_lab import use_lab
+from tests.machines import servers
+from tests.machines.cluster import Node, cluster, note, until
+
+NAME = "pgbench"
+NETWORKS = {"plain": "", "encrypted": "--opt encrypted=true"}
+SCRIPTS = {"default script": "", "select only": "--select-only"}
+SERVER = (
+    "PATH=$PATH:/usr/lib/postgresql/17/bin; initdb -D /tmp/data -U postgres"
+    " && echo host all all all trust >>/tmp/data/pg_hba.conf && exec postgres -D /tmp/data -h \\*"
+    " -k /tmp"
+)
+
+
+@contextlib.contextmanager
+def pair(server: Node, client: Node) -> Iterator[None]:
+    """Run a container on each node. On each network, the server has the network's kind as name."""
+    with contextlib.ExitStack() as removals:
+        for kind, option in NETWORKS.items():
+            server.run(f"docker network create -d overlay --attachable {option} {NAME}-{kind}")
+            removal = partial(server.run, f"docker network rm {NAME}-{kind}")
+            removals.callback(until, removal, 60)  # the containers detach with a delay
+        for node, script in ((server, SERVER), (client, "exec sleep 7200")):
+            alias = ",alias={}" if node == server else ""
+            networks = [f"--network name={NAME}-{kind}{alias.format(kind)}" for kind in NETWORKS]
+            options = f"--name {NAME} --user 999 {' '.join(networks)}"
+            removals.callback(node.run, f"docker rm --force {NAME}")
+            node.run(f"docker run -d {options} {servers.database_image()} sh -c '{script}'", 600)
+        until(lambda: bool(pgbench(client, "plain", "--initialize --scale=6")), 300, "the server")
+        yield
+
+
+def pgbench(client: Node, network: str, options: str) -> str:
+    return client.run(f"docker exec {NAME} pgbench -h {network} -U postgres {options} 2>&1", 600)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--runs", type=int, default=5)
+    parser.add_argument("--seconds", type=int, default=10, help="the length of a pgbench run")
+    options = parser.parse_args()
+    use_lab("servers")
+    server, client, _third = cluster().managers
+    with servers.deployed(), pair(server, client):
+        for title, script in SCRIPTS.items():
+            rates: dict[str, list[float]] = {kind: [] for kind in NETWORKS}
+            for kind in [*NETWORKS] * options.runs:
+                output = pgbench(client, kind, f"{script} --client=6 --time={options.seconds}")
+                rates[kind].append(float(re.findall(r"tps = ([\d.]+)", output)[0]))
+            pairs = zip(rates["plain"], rates["encrypted"], strict=True)
+            ratios = [encrypted / plain for plain, encrypted in pairs]
+            note("encryption-benchmark", title, ratio=statistics.median(ratios), **rates)
+            medians = (f"{kind} {statistics.median(tps):.0f} tps" for kind, tps in rates.items())
+            print(
+                f"{title}: {', '.join(medians)}; encrypted / plain "
+                f"{statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})"
+            )
+
+
+if __name__ == "__main__":
+    main()
