@@ -35,7 +35,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.hosts import closed_ports
+from ..module_utils.hosts import closed_ports, ports_service
 from ..module_utils.hosts.system import read
 from ..module_utils.model.addresses import usable
 
@@ -58,7 +58,7 @@ def main() -> None:
     else:
         module.exit_json(changed=False)
     is_written = all(read(path) == text for path, text in rules.files().items())
-    changed = not (is_written and closed_ports.are_closed())
+    changed = not (is_written and ports_service.are_closed())
     if changed and not module.check_mode:
         try:
             closed_ports.install(rules)

@@ -21,16 +21,10 @@ from ..model.findings import Finding, error
 from ..model.ports import SWARM_TCP_PORTS, swarm_udp_ports
 from ..model.text import sha256
 from . import firewall
+from .ports_service import ENABLED, LOADED, NAME, SCRIPT, UNIT
 from .system import read
 
-NAME = "monsterstack-swarm-ports"
 CHAIN = "MONSTERSTACK-SWARM"
-SCRIPT = f"/etc/{NAME}.sh"
-UNIT = f"/etc/systemd/system/{NAME}.service"
-WRITTEN = (SCRIPT, UNIT)
-# The service creates this file once the rules are loaded, and systemd removes it with the service.
-LOADED = f"/run/{NAME}/loaded"
-ENABLED = f"/etc/systemd/system/docker.service.wants/{NAME}.service"
 # Docker's other bridges are left out, because br-* may also be the host's uplink.
 OWN_INTERFACES = ("lo", "docker0", "docker_gwbridge")
 WATCH_SECONDS = 10
@@ -142,13 +136,6 @@ class Rules:
             for port in ports:
                 yield f"-A {CHAIN} -p {protocol} --dport {port} -j DROP"
         yield "COMMIT"
-
-
-def are_closed() -> bool | None:
-    """Return whether this host's rules are loaded and come back at boot; None without systemd."""
-    if not os.path.isdir("/run/systemd/system"):
-        return None
-    return os.path.exists(LOADED) and os.path.exists(ENABLED)
 
 
 def has_work(seen: Api, rules: Rules) -> bool:

@@ -139,7 +139,8 @@ def test_the_controller_computes_the_managers_plan_with_one_call(link, engine):
     schedule = {"mail": {"when": "0 3 * * *"}}
     planned = link.plan(shop(2), schedule=schedule, pipeline=3)
     assert len(link.calls) == 1
-    options = comparison.Options("shop", json.dumps(shop(2)), volumes={}, schedule=schedule)
+    text = json.dumps(shop(2))
+    options = comparison.Options("shop", text, volumes={}, schedule=schedule, encrypts=True)
     compared, summary = comparison.compare(link.engine, options, DOCKER)
     assert sorted(compared.with_action("changed")) == ["mail", "web"]
     assert (planned.comparison, planned.summary) == (compared, summary)
