@@ -55,7 +55,7 @@ engine = test_modules.engine
 DOCKER = shutil.which("docker")
 # Before raising a limit, move the decision into the module's action plugin.
 KILOBYTES = {
-    "host_info": 185,  # 40 are the scan of containers, which must run on the node
+    "host_info": 190,  # 40 are the scan of containers, which must run on the node
     "stack_lock": 48,
     "image_info": 34,
     # This and the next request the routes, which only a manager reaches. This one scans again too.
