@@ -18,9 +18,11 @@ action_groups:
     - _recovery_state
     - _registry_expire
     - _registry_prune
+    - _registry_refill
     - _release_clean_up
     - _release_finish
     - _release_plan
+    - _replacement_state
     - _scheduled_jobs
     - _stack_data
     - _stack_hold
@@ -89,6 +91,10 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _release_clean_up:
       action_plugin: monsterstack.swarm._registry_expire
+    _registry_refill:
+      action_plugin: monsterstack.swarm._volume_restore
+    _replacement_state:
+      action_plugin: monsterstack.swarm._print_failure
     _standby_images:
       action_plugin: monsterstack.swarm._print_failure
     cis_checks:

@@ -1,8 +1,81 @@
 ---
-# ansible-playbook playbooks/node_replace.yml -e node=w2 [-e data=lost]: a machine that was installed
-# anew under the same name takes the place of the earlier one. site.yml does the same where no data is at stake.
+# ansible-playbook playbooks/node_replace.yml -e node=w2: a reinstalled machine takes the place of the earlier one of
+# its name, and gets back that one's images and data. If it is interrupted, run it again.
+- name: Read the command line
+  ansible.builtin.import_playbook: options.yml
+  vars:
+    survey_operation: node_replace
+    survey_parts: [docker_engine, swarm, registry, shared_storage, virtual_address, images, stack, volume_backup]
+    survey_reads_stack: true
+
+- name: Find the reinstalled machines
+  hosts: managers:~(managers|workers)$
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  vars:
+    survey_join: true
+    survey_stacks: true
+    survey_skip_unreachable: true  # site.yml reports such a host
+  tasks:
+    - name: Validate the inventory before any host is contacted
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.survey
+        tasks_from: controller.yml
+
+    - name: Gather facts
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.survey
+        tasks_from: look.yml
+
+    - name: Find the earlier nodes
+      monsterstack.swarm._replacement:
+        step: replace
+      register: __dead
+      run_once: true
+
+    - name: Choose the manager to work through
+      ansible.builtin.add_host:
+        name: "{{ __dead.primary }}"
+        groups: replaces_nodes
+      changed_when: false
+      when: __dead.is_due | default(false)
+
+- name: Bring back what the earlier nodes had
+  hosts: "{{ 'replaces_nodes' if 'replaces_nodes' in groups else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  vars:
+    __record: "{{ __held.record | default(__dead.record) }}"
+  tasks:
+    - name: Stop the services whose data is lost
+      ansible.builtin.include_tasks: tasks/dead_hold.yml
+      when: __dead.nodes | length > 0
+
+    - name: End here if nothing has to come back
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode or __record.is_back
+
+    - name: Set up the new machines without a release
+      monsterstack.swarm._replacement:
+        step: join
+
+    - name: Bring back the images and the data
+      ansible.builtin.include_tasks: tasks/dead_return.yml
+
 - name: Apply the inventory with the new node
   ansible.builtin.import_playbook: site.yml
   vars:
     survey_operation: node_replace
     survey_replace: true
+
+- name: Report on the replacement
+  hosts: "{{ 'replaces_nodes' if 'replaces_nodes' in groups and not ansible_check_mode else 'all:!all' }}"
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  tasks:
+    - name: Print the age of the data, and the DNS records
+      monsterstack.swarm._replacement:
+        step: report
+        results: {record: "{{ __returned.record | default(__held.record | default(__dead.record)) }}"}

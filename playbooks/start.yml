@@ -3,6 +3,7 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
+    survey_resumes: true
     survey_skip_unreachable: true
     survey_from_record: true
     survey_cluster: true

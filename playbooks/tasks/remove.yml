@@ -31,18 +31,3 @@
     swarm_plan: "{{ survey_plan }}"
     swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present | reject('in', __run.named_nodes) | list
       | select('in', survey_plan.already) | list, __cluster.pins) }}"
-
-- name: Print what is left to do
-  monsterstack.swarm.say:
-    lines: "{{ [__removed ~ ': would be removed from the swarm.'] if ansible_check_mode
-      else [__removed ~ ': not in the swarm any more. ' ~ ('The disks there were not inspected.' if __gone
-        else 'Engine, images and volumes there are as they were.')]
-      + (['Take ' ~ __ours | join(', ') ~ ' out of the inventory: else the next site.yml ' ~ ('waits for them' if __gone
-        else 'lets them join again') ~ '. After that, site.yml closes the ports of Swarm to them.'] if __ours else [])
-      + (['Then run site.yml: what found no other place waits until then. It says what to do with a machine that comes back
-        after all.'] if __gone else [])
-      + (['If it comes back as something else: systemctl disable --now keepalived there, or it takes the shared address.']
-        if __gone and virtual_address | default('', true) else []) }}"
-  vars:
-    __gone: "{{ dead | default(false) | bool }}"
-    __ours: "{{ __run.named_nodes | select('in', __nodes) }}"

@@ -38,7 +38,7 @@ playbooks:
   maintenance.yml: drains one node at a time to reboot, patch or upgrade it
   rebalance.yml: spreads a stack's tasks over new or recovered nodes
   node_remove.yml: removes a node
-  node_replace.yml: rejoins a reinstalled machine in place of its old node
+  node_replace.yml: rejoins a reinstalled machine, and restores its data
   locks.yml: lists the locks, or releases one
   status.yml: shows nodes, services, routes, backups and releases
   stats.yml: reports each task's CPU, memory and I/O, in all stacks
@@ -731,7 +731,7 @@ words:
     kind: text
     asks: true
     one_of: [lost]
-    help: accepts the loss of data that only a removed or reinstalled machine had
+    help: accepts the loss of a dead machine's data that has no backup
     help_in:
       site.yml: accepts the loss of data that only a reinstalled machine had, and takes over another swarm's backup repository
     playbooks: [node_remove.yml, node_replace.yml, site.yml, recover.yml]
@@ -775,11 +775,11 @@ words:
     kind: text
     default: latest
     help: the ID of the snapshot to restore, or a time in UTC for the last ones before it
-    playbooks: [volume_restore.yml, recover.yml]
+    playbooks: [volume_restore.yml, recover.yml, node_remove.yml, node_replace.yml]
   from_cluster:
     kind: text
     help: the cluster whose snapshots are restored, as the list of snapshots names it
-    playbooks: [volume_restore.yml, recover.yml]
+    playbooks: [volume_restore.yml, recover.yml, node_remove.yml, node_replace.yml]
   again:
     kind: bool
     default: false

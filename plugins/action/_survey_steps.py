@@ -37,7 +37,7 @@ from ..plugin_utils.edge.names import EdgeNames
 from ..plugin_utils.images.early_build import EarlyBuild
 from ..plugin_utils.output import printing
 from ..plugin_utils.output.advice import as_typed
-from ..plugin_utils.preflight import early_inputs, env_choice, recoveries, stale_clone
+from ..plugin_utils.preflight import early_inputs, env_choice, recoveries, replacements, stale_clone
 from ..plugin_utils.preflight.context import OURS, Context, as_variable
 from ..plugin_utils.preflight.projects import Projects
 from ..plugin_utils.preflight.protections import Protections
@@ -218,7 +218,7 @@ class ActionModule(ActionBase):
         self._warnings += [one.with_rule() for one in found]
 
     def _protect_recovery(self) -> None:
-        found = recoveries.findings(self._context)
+        found = [*recoveries.findings(self._context), *replacements.findings(self._context)]
         if errors := [one for one in found if one.level == Level.ERROR]:
             raise RejectedError(printing.refuse(self, rejections(recoveries.CHECK, errors)))
         self._warnings += map(str, found)
@@ -247,6 +247,7 @@ class ActionModule(ActionBase):
         context = self._context
         run, values = context.run, context.values
         joins, removes = flag(values, "survey_join"), flag(values, "survey_remove")
+        replaces = flag(values, "survey_replace")
         plan = self._call(
             cluster_plan,
             managers=run.managers,
@@ -255,9 +256,11 @@ class ActionModule(ActionBase):
             stacks_dir=os.path.dirname(context.inputs["folder"]),
             labels=joins or removes,
             remove=run.named_nodes if removes else [],
-            replace=run.named_nodes if flag(values, "survey_replace") else [],
+            replace=run.named_nodes if replaces else [],
             dead=flag(values, "dead"),
             lose_data=values.get("data") == "lost",
+            # A real replacement has recorded its nodes by now.
+            restores=removes or (replaces and flag(values, "ansible_check_mode")),
             joins=joins,
             guest=Projects(context).is_guest or None,
             needs_cluster=flag(values, "survey_cluster"),

@@ -27,6 +27,7 @@ SPEC: dict[str, Any] = {
     "dead": {"type": "bool", "default": False},
     "replace": {"type": "list", "elements": "str", "default": []},
     "lose_data": {"type": "bool", "default": False},
+    "restores": {"type": "bool", "default": False},
     "survivor": {"type": "str"},
     "unlocks": {"type": "bool", "default": False},
     "joins": {"type": "bool", "default": True},

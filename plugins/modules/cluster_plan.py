@@ -67,6 +67,10 @@ options:
         pin that no node carries any more to another node.
     type: bool
     default: false
+  restores:
+    description: As O(lose_data) for dead nodes only, whose data the run restores or asks about.
+    type: bool
+    default: false
   survivor:
     description:
       - The manager that makes a quorum of its own, when the others are lost.

@@ -88,7 +88,7 @@ systemctl restart docker:
     - plugins/module_utils/release/pins.py
     - plugins/module_utils/postgres/creation.py  # tests/unit/postgres/test_stack.py::test_no_cluster_is_created_while_data_may_still_exist
     - plugins/module_utils/recovery/plan.py  # tests/unit/recovery/test_recover.py::test_the_recovery_plan_contains_only_the_remaining_steps
-    - plugins/module_utils/nodes/removals.py
+    - plugins/action/_replacement.py  # tests/unit/nodes/test_replacement.py::test_data_without_a_backup_needs_consent
 -e dead:
   test: "tests/unit/nodes/test_dead_nodes.py::test_facts_are_gathered_from_a_node_declared_dead_if_it_responds"
   where:
@@ -97,6 +97,7 @@ systemctl restart docker:
     - plugins/module_utils/release/pins.py
     - plugins/module_utils/nodes/removals.py
     - plugins/module_utils/diagnostics/doctor_nodes.py
+    - plugins/module_utils/engine/replacement_record.py
 # In adoption.py it takes nothing away: tests/unit/release/test_adoption_playbook.py obeys it.
 # In node_drain.py it moves tasks off a node; quorum is never forced: tests/unit/nodes/test_modules.py.
 # In data.py it removes nothing: molecule/storage/tests/test_1_guard.py finds the old data afterwards.

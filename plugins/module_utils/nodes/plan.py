@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 from ..engine import swarm_spec
+from ..engine.replacement_record import Replacement
 from ..model import quorum
 from ..model.addresses import with_port
 from ..model.nodes import DISK_MIN, MAINTENANCE
@@ -155,7 +156,9 @@ def _plan_existing(plan: Plan, hosts: Sequence[Host], cluster_id: str, wishes: W
         ]
     if not nodes:
         return
-    bound = ((primary.info if primary else None) or {}).get("bound_labels") or {}
+    facts = (primary.info if primary else None) or {}
+    bound = facts.get("bound_labels") or {}
+    wishes = replace(wishes, replacement=Replacement.in_facts(facts))
     wishes = _plan_pins(plan, hosts, bound, nodes, wishes)
     # These include nodes that were removed, whose machines may still hold pinned data.
     former = {node_id for entry in bound.values() for node_id in entry.get("nodes", ())}
@@ -184,7 +187,9 @@ def _plan_pins(
     named = [*wishes.pins, *(label for label in bound if label.startswith(PIN))]
     for lost in pins.lost_pins(named, bound, listed, machines):
         confirmed = wishes.lose_data and lost.proven
-        if wishes.labels and (confirmed or lost.remembered):
+        if lost.label in wishes.replacement.pins and not wishes.replacement.is_back:
+            plan.notices.append(f"{lost.label} waits for its data: {wishes.replacement.command}")
+        elif wishes.labels and (confirmed or lost.remembered):
             plan.given_up.append(lost.label)
             plan.notices.append(f"{lost.label} goes to another node, where its data starts empty.")
         else:

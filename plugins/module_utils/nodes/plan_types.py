@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..engine.replacement_record import Replacement
 from ..model.addresses import HOST_INFO, is_only_manager, own_addresses, reached_at, swarm_address
 from ..model.hosts import inventory_labels
 
@@ -107,12 +108,24 @@ class Wishes:
     # The volumes that each pin stands for, as far as the services that run tell: {label: [volume]}.
     volumes: Mapping[str, Sequence[str]] = field(default_factory=dict)
     lose_data: bool = False  # the operator gives up the data on a removed or replaced disk
+    restores: bool = False  # the run restores a dead node's data, or asks before it is given up
+    # The swarm's record of such a run.
+    replacement: Replacement = field(default_factory=lambda: Replacement(is_back=True))
     unlocks: bool = False  # a dry run, whose real run would unlock locked managers
     joins: bool = True  # this run lets hosts join that are in no swarm
     guest: bool = False  # another project owns the nodes
     needs_cluster: bool = False  # this run needs an existing cluster
     # The nodes that this run drains, one at a time; empty means all reachable nodes.
     works_on: Sequence[str] | None = None
+
+    def does_without(self, node: Mapping[str, Any]) -> bool:
+        """Return whether a node that has lost its data may go."""
+        is_recorded = any(dead.node_id == node["id"] for dead in self.replacement.nodes)
+        return self.lose_data or self.restores or is_recorded
+
+    def was_dead(self, name: str) -> bool:
+        """Return whether the last removal or replacement of dead nodes was about this name."""
+        return any(dead.name == name for dead in self.replacement.nodes)
 
 
 @dataclass

@@ -94,7 +94,7 @@ def plan_removals(
                     "which are down and which the inventory does not know, name that one: -e "
                     f"node={sorted(unknown)[0]} -e dead=true."
                 )
-            elif host:
+            elif host or wishes.was_dead(name):
                 plan.notices.append(f"{name} is not in the swarm any more.")
             else:
                 known = ", ".join(sorted({node["hostname"] for node in nodes.values()}))
@@ -106,7 +106,7 @@ def plan_removals(
             )
             if problem:
                 plan.errors.append(problem)
-            elif wishes.lose_data:
+            elif wishes.does_without(node):
                 plan.given_up += _pins_of(node, wishes)
             entry = {"name": name, "id": node["id"], "role": node["role"], "alive": alive}
             place = f"{node['hostname']} at {node.get('addr') or 'no address'}"
@@ -185,7 +185,7 @@ def _data_loss_error(
 ) -> str | None:
     """Return an error if removing a node would lose pinned data.
 
-    `lose_data` is accepted only if the machine was inspected and has no such data, or if it is
+    The loss is accepted only if the machine was inspected and has no such data, or if it is
     unreachable and declared dead.
     """
     held = _pins_of(node, wishes)
@@ -196,16 +196,17 @@ def _data_loss_error(
         "label"
     )
     if host is None or host.info is None:
-        if wishes.lose_data and wishes.dead:
+        if wishes.does_without(node) and wishes.dead:
             return None
         return (
             f"{text}, and it cannot be inspected while it is off. Start it if it can be started; "
-            "if its disk is lost: docs/nodes.md, Data."
+            "if its disk is lost: docs/nodes.md, A dead server."
         )
     wanted, on_disk = _volumes_of(held, wishes), host.info.get("volumes")
     if wanted and on_disk is not None and not hidden_data(host)[0]:
         found = [volume for volume in wanted if volume in on_disk]
-        if not found and wishes.lose_data:
+        is_down = node["status"] == "down"
+        if not found and (wishes.lose_data or (is_down and wishes.does_without(node))):
             return None
         what = f"{', '.join(found)} is there" if found else "there is no such volume any more"
     else:
@@ -229,7 +230,7 @@ def _check_replaced_data(
     """Return (error, notice) about the pinned data of the node that a host replaces.
 
     Data counts as lost only if the host was inspected, has all disks mounted, and lacks the
-    volumes. `lose_data` is accepted then, and also if the volumes' names are unknown: the label
+    volumes. The loss is accepted then, and also if the volumes' names are unknown: the label
     stays on the same machine.
     """
     held = _pins_of(node, wishes)
@@ -252,21 +253,23 @@ def _check_replaced_data(
             f"{host.name} left the swarm and comes back with its data: {', '.join(wanted)} is on "
             "its disk."
         )
-    if wishes.lose_data:
+    if wishes.does_without(node):
         return None, None
+    remedy = (
+        "To restore what is missing from the backup: ansible-playbook playbooks/node_replace.yml "
+        f"-e node={host.name}"
+    )
     in_folders = any(label in wishes.volumes and not wishes.volumes[label] for label in held)
     if in_folders or (on_disk and not wanted):
         has = f"has {', '.join(on_disk)}" if on_disk else "has no named volume"
         return (
-            f"{earlier}. It is not known which volume or folder that is for; {host.name} {has}: "
-            "docs/nodes.md, Data."
+            f"{earlier}. It is not known which volume or folder that is for; {host.name} {has}. "
+            f"{remedy}"
         ), None
     gone = f"volume {', '.join(lost)}" if lost else "named volume"
     return (
         f"{earlier}: only its disk had the data of that label, and on {host.name} there is no "
-        f"{gone} any more. To accept the loss on this node: ansible-playbook "
-        f"playbooks/node_replace.yml -e node={host.name} -e data=lost. The label then moves, and "
-        "its services start empty."
+        f"{gone} any more. {remedy}"
     ), None
 
 
@@ -297,6 +300,8 @@ def plan_replacements(plan: Plan, hosts: Sequence[Host], nodes: Nodes, wishes: W
                 "one takes over its labels."
             )
     for name in wishes.replace:
+        if name in plan.already and wishes.was_dead(name):
+            continue  # the same command again
         if name not in [entry["name"] for entry in plan.replace]:
             plan.errors.append(
                 f"the swarm lists no earlier {name} that is down: there is nothing to replace. "

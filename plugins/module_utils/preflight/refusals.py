@@ -189,7 +189,7 @@ def _maintenance_page(asked: Asked) -> list[str]:
 
 def _node_remove(asked: Asked) -> list[str]:
     if len(asked.named) == 1 or (asked.named and asked.dead):
-        return []
+        return _volume_restore(asked)
     text = (
         "Name the one node to remove: -e node=NAME. Only permanently lost machines can be removed "
     )
@@ -198,7 +198,7 @@ def _node_remove(asked: Asked) -> list[str]:
 
 def _node_replace(asked: Asked) -> list[str]:
     if asked.named and set(asked.named) <= set(asked.nodes):
-        return []
+        return _volume_restore(asked)
     text = "Name the reinstalled machine: -e node=NAME."
     return [f"{text} The inventory has {_listed(asked.nodes)}."]
 

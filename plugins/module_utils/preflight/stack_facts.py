@@ -12,7 +12,7 @@ from dataclasses import asdict
 from typing import Any
 
 from ..edge.state import EdgeState
-from ..engine import host, lock, owners, recovery_record
+from ..engine import host, lock, owners, recovery_record, replacement_record
 from ..engine.client import Engine, stack_filter
 from ..images import standby
 from ..lint.container_data import RUNNING_FACT, running_tasks
@@ -41,6 +41,7 @@ def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
     edge = EdgeState.read(services, secrets)
     records = engine.get("/configs", filters=owners.FILTER)
     projects, recovery = owners.read_owners(records), recovery_record.read(records)
+    replacement = replacement_record.read(records)
     pages = move_record.stacks_with_page(services)
     protections = read_protections(services, secrets)
     points = [asdict(one) for one in single_points.find(services, tasks, nodes)]
@@ -53,6 +54,7 @@ def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
         **({"edge": asdict(edge)} if edge else {}),
         **({"owners": projects} if projects else {}),
         **({"recovery": recovery_record.as_fact(recovery, services)} if recovery else {}),
+        **({replacement_record.FACT: asdict(replacement)} if replacement else {}),
         "stacks": service_facts(services),
         "ports": {stack: published(own, tasks, nodes) for stack, own in by_stack.items()},
         "reserved": host.summarise_reserved(tasks, services),

@@ -45,6 +45,7 @@ RESULTS = (
     "guard_running",
     "recovery_plan",
     "recovery_twins",
+    "stack_filled",
     "survey_changed_nodes",
     "survey_command_line",
     "survey_credentials_plan",

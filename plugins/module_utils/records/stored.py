@@ -15,6 +15,8 @@ from ..model.references import familiar, parse_reference
 Record = dict[str, Any]
 
 RELEASE_LABEL = "monsterstack.swarm.release"
+# A config's data cannot change, so registry/refill.py amends it with labels.
+MOVED_LABEL, LOST_LABEL, LOST = f"{RELEASE_LABEL}.moved", f"{RELEASE_LABEL}.lost", "lost"
 # `docker stack deploy` writes the image's name here again.
 IMAGE_LABEL = "com.docker.stack.image"
 # A record keeps this many retired images, for nodes that still have them.
@@ -25,8 +27,12 @@ def read_records(configs: Iterable[Api]) -> list[Record]:
     """The recorded releases, newest first, from the stack's Swarm configs."""
     records: list[Record] = []
     for config in configs:
-        if RELEASE_LABEL in (config["Spec"].get("Labels") or {}):
-            records.append(json.loads(base64.b64decode(config["Spec"]["Data"])))
+        if RELEASE_LABEL in (labels := config["Spec"].get("Labels") or {}):
+            text = base64.b64decode(config["Spec"]["Data"]).decode()
+            for old, new in json.loads(labels.get(MOVED_LABEL, "[]")):
+                text = text.replace(old, new)
+            lost = {LOST: labels[LOST_LABEL].split()} if LOST_LABEL in labels else {}
+            records.append(json.loads(text) | lost)
     return sorted(records, key=lambda record: -record["number"])
 
 

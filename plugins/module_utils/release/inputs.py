@@ -19,6 +19,7 @@ from ..model.registries import host_of
 from ..model.run import REGISTRY_HOST
 from ..records.history import kept_scale, same_image
 from ..records.rollback import target
+from ..records.stored import LOST
 from ..stackfile import compose
 from ..stackfile.definition_data import Definition
 from ..stackfile.route_values import ANY, typed
@@ -175,6 +176,7 @@ def stack_inputs(
     if asked.services:
         moving &= set(asked.services)
     known = {key: reference for key, reference in known.items() if key not in moving}
+    known = {key: image for key, image in known.items() if image not in current.get(LOST, ())}
     return Inputs(
         name=name,
         tag=tag,

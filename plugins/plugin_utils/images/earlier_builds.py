@@ -16,6 +16,7 @@ from ...module_utils.model.api import Api
 from ...module_utils.model.references import parse_reference
 from ...module_utils.model.registries import image_in
 from ...module_utils.model.run import RunContext, flag
+from ...module_utils.records.stored import LOST
 from ..release.resolved_stack import ResolvedStack
 
 # The role release registers image_info's result for `unknown_bases` under this name.
@@ -120,7 +121,8 @@ class EarlierBuilds:
             seeds = {host.get("sources", {}).get(base_images.listed(image)) for host in self.facts}
             name = image_in(self.run.image_prefix, stack.build[key]["repository"])
             same_bases = base_images.pins_of(plan, bases[key]) == self._bases_of(stack, key)
-            if plan["seed"] in seeds and same_bases and parse_reference(image).name == name:
+            is_same = plan["seed"] in seeds and same_bases and parse_reference(image).name == name
+            if is_same and image not in self.current.get(LOST, ()):
                 found[key] = image
         # Only a release that changes a service records its tag.
         is_all = found.keys() == running.keys() & stack.build.keys()

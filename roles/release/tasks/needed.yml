@@ -14,19 +14,19 @@
   when: __stack in __cluster.stopped and __stack in survey_host.move_pages | default([])
   tags: [images, stack]
 
-# Only site.yml gets here: preflight rejects a stopped stack for the other playbooks.
+# Only site.yml gets here: preflight rejects a stopped stack for the other playbooks. `--tags images` still builds.
 - name: Print that a stopped stack stays as it is
   monsterstack.swarm.say:
     lines: >-
       The stack {{ __stack }} is stopped, so nothing of it is released.
       'ansible-playbook playbooks/start.yml -e stack={{ __stack }}' starts it; then run this again.
   when: __stack in __cluster.stopped
-  tags: [images, stack]
+  tags: [stack]
 
 - name: Skip a stopped stack
   ansible.builtin.meta: end_host
   when: __stack in __cluster.stopped
-  tags: [images, stack]
+  tags: [stack]
 
 - name: Release the stack
   ansible.builtin.include_tasks: do/release.yml

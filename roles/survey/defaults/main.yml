@@ -39,6 +39,8 @@ survey_cluster: false
 
 # Refuse where the stack is stopped.
 survey_started: false
+# The run starts stopped services, so refuse where they wait for a dead node's data.
+survey_resumes: false
 
 # Find the hosts of the stack's routes that the running edge has no certificate for: `survey_new_hosts`.
 survey_routes: false

@@ -68,6 +68,10 @@ argument_specs:
         type: bool
         default: false
         description: Whether the stack must not be stopped.
+      survey_resumes:
+        type: bool
+        default: false
+        description: Whether the run starts stopped services.
       survey_routes:
         type: bool
         default: false

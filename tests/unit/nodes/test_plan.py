@@ -514,7 +514,7 @@ REFUSED: dict[str, tuple[list[Host], Wishes, list[str]]] = {
     "the earlier one held data": (
         [host("m1", "A", [M1, OLD_W1]), host("w1")],
         Wishes(pins=["redis"]),
-        ["the earlier w1 (node old) holds redis", "node_replace.yml -e node=w1 -e data=lost"],
+        ["the earlier w1 (node old) holds redis", "node_replace.yml -e node=w1"],
     ),
     "two of three managers installed anew": (
         [
@@ -755,7 +755,7 @@ def test_stopped_managers_get_the_advice_to_start_not_to_recover_quorum() -> Non
 # Each row: what lies on the disk of a machine that says itself that it is in no swarm, and pieces
 # of the refusal; none: it may take the place of the node that held Redis.
 DISKS: dict[str, tuple[dict[str, Any], list[str]]] = {
-    "nothing": ({}, ["there is no volume shop_data any more", "-e node=w1 -e data=lost"]),
+    "nothing": ({}, ["there is no volume shop_data any more", "-e node=w1"]),
     "the volume": ({"volumes": ["shop_data"]}, []),
     "another volume": ({"volumes": ["other"]}, ["no volume shop_data any more"]),
     "a disk that is not mounted": (
@@ -771,7 +771,7 @@ DISKS: dict[str, tuple[dict[str, Any], list[str]]] = {
 
 
 @pytest.mark.parametrize(("disk", "pieces"), DISKS.values(), ids=DISKS)
-def test_data_lost_is_advised_only_if_the_volume_is_verifiably_missing(
+def test_a_restore_is_advised_only_if_the_volume_is_verifiably_missing(
     disk: dict[str, Any], pieces: list[str]
 ) -> None:
     wishes = Wishes(pins=["redis"], volumes={"redis": ["shop_data"]})
@@ -779,7 +779,8 @@ def test_data_lost_is_advised_only_if_the_volume_is_verifiably_missing(
     said = "\n".join(plan.errors)
     assert bool(said) == bool(pieces)
     assert all(piece in said for piece in pieces), said
-    assert ("data=lost" in said) == ("volume" in " ".join(pieces))
+    assert ("node_replace.yml" in said) == ("volume" in " ".join(pieces))
+    assert "data=lost" not in said
     assert plan.replace == [{"name": "w1", "id": "old", "role": "worker"}]
 
 
@@ -805,7 +806,7 @@ def test_a_reinstalled_host_does_not_block_a_run_without_joins() -> None:
     wishes = Wishes(pins=["redis"], volumes={"redis": ["shop_data"]}, joins=False)
     plan = make_plan([host("m1", "A", nodes), host("w1", volumes=[])], wishes)
     assert not plan.errors
-    assert any("-e data=lost" in notice for notice in plan.notices)
+    assert any("node_replace.yml -e node=w1" in notice for notice in plan.notices)
 
 
 @pytest.mark.parametrize("wishes", [Wishes(), Wishes(dead=True)], ids=["alive", "dead"])

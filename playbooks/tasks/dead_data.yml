@@ -1,0 +1,30 @@
+---
+# On a manager, under the cluster's lock. The services stay stopped until their data is back.
+- name: Choose the nodes for the data
+  monsterstack.swarm._replacement_state:
+    state: placed
+  register: __placed
+
+- name: Pin the volumes to their new nodes
+  monsterstack.swarm._stack_data:
+    labels: "{{ __placed.homes.pins }}"
+  when: __placed.homes.pins | length > 0
+
+- name: Decide which volumes are restored
+  monsterstack.swarm._replacement:
+    step: targets
+    results: {record: "{{ __placed.record }}", onto: "{{ __placed.homes.onto }}", hosts: "{{ __dead.hosts }}"}
+  register: __targets
+
+- name: Restore the volumes
+  ansible.builtin.include_tasks: dead_fill.yml
+  loop: "{{ __targets.restores }}"
+  loop_control:
+    loop_var: __restore
+
+- name: Start the services
+  monsterstack.swarm._replacement_state:
+    state: started
+    services: "{{ __placed.homes.starting }}"
+    ends: "{{ __placed.homes.waiting | length == 0 }}"
+  register: __returned

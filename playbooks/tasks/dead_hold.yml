@@ -1,0 +1,29 @@
+---
+# On a manager, before dead nodes leave the swarm. __dead is the result of _replacement's step replace or remove.
+- name: Find what only the dead nodes had
+  monsterstack.swarm._replacement_state:
+    state: inspected
+    nodes: "{{ __dead.nodes }}"
+    kept: "{{ __dead.kept }}"
+  register: __inspected
+
+- name: List the snapshots
+  monsterstack.swarm._volume_backup_info:
+    volumes: false
+    fail: false
+  register: __snapshots
+  when:
+    - __inspected.loss.data | length > 0
+    - volume_backup_repository | default('') is truthy or survey_host.backups | default(none) is truthy
+
+- name: Decide what comes back
+  monsterstack.swarm._replacement:
+    step: consent
+    results: {loss: "{{ __inspected.loss }}", listed: "{{ __snapshots }}"}
+  register: __allowed
+
+- name: Keep the services from starting without their data
+  monsterstack.swarm._replacement_state:
+    state: held
+    loss: "{{ __allowed.loss }}"
+  register: __held

@@ -1,0 +1,49 @@
+---
+# On a manager, once the registry has a node again.
+- name: List the images that the registry needs
+  monsterstack.swarm._replacement_state:
+    state: listed
+    registry: "{{ __run.registry }}"
+  register: __needed
+
+# One node after the other, so that each image is pushed once.
+- name: Push the nodes' copies
+  monsterstack.swarm._registry_refill: &refill
+    images: "{{ __needed.images }}"
+    exact: "{{ __needed.exact }}"
+    address: "{{ __run.registry }}"
+    username: "{{ __every_login[-1].username }}"
+    password: "{{ __every_login[-1].password }}"
+  loop: "{{ __dead.hosts }}"
+  delegate_to: "{{ item }}"
+  register: __pushed
+
+- name: Record the images' digests
+  monsterstack.swarm._replacement_state:
+    state: followed
+    images: "{{ __needed.images }}"
+    pushes: "{{ __pushed.results }}"
+  register: __followed
+
+- name: Rebuild the images that no node has
+  when: __followed.rebuilds | length > 0
+  block:
+    - name: Build and push the images
+      monsterstack.swarm._replacement:
+        step: build
+        results: {images: "{{ __followed.rebuilds }}"}
+
+    - name: Look up the new images
+      monsterstack.swarm._registry_refill:
+        <<: *refill
+        images: "{{ __followed.rebuilds }}"
+        rebuilt: true
+      register: __built
+
+    - name: Record the new images' digests
+      monsterstack.swarm._replacement_state:
+        state: followed
+        images: "{{ __followed.lost }}"
+        pushes: ["{{ __built }}"]
+        ends: true
+      register: __rebuilt

@@ -1,0 +1,26 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _replacement
+short_description: "[PRIVATE] Decide what comes back of dead nodes, and start the further runs"
+description:
+  - Works on the controller, from the hosts' facts and the results in O(results).
+extends_documentation_fragment:
+  - monsterstack.swarm.internal.private
+options:
+  step:
+    description: The step. Each is a method of the action.
+    type: str
+    choices: [replace, remove, consent, join, build, targets, check, report]
+    required: true
+  results:
+    description: Results of earlier tasks.
+    type: dict
+    default: {}
+"""
+
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

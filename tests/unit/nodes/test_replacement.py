@@ -1,0 +1,238 @@
+"""node_replace.yml and node_remove.yml against a mock engine. site.yml only runs its preflight."""
+
+import json
+import re
+import time
+from dataclasses import asdict
+from functools import partial
+
+import pytest
+import yaml
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
+    host,
+    replacement_record,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import read_records
+from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
+from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
+from tests.unit.mock_engine import engine
+from tests.unit.nodes import dead_swarm
+from tests.unit.nodes.dead_swarm import PIN, REGISTRY_PIN, dead, digest, image, node
+from tests.unit.stand_ins import OURS, PROJECT, Stage
+
+__all__ = ["engine"]
+pytestmark = pytest.mark.extended
+
+WEB, FILES = image("web", "2", "a"), image("files", "2", "b")
+SNAPSHOT = {"id": "1" * 64, "volume": "shop_uploads", "stack": "shop", "time": time.time() - 600}
+# This action stands in for host_info, and for the steps that change the mock swarm.
+ASKING = """
+import os
+from ansible.plugins.action import ActionBase
+from ..module_utils.engine.client import Engine
+
+
+class ActionModule(ActionBase):
+    _requires_connection = False
+
+    def run(self, tmp=None, task_vars=None):
+        call = {"host": task_vars["inventory_hostname"], **self._task.args}
+        name = self._task.action.rpartition(".")[2]
+        return Engine(os.environ["MOCK_ENGINE"]).post(f"/stage/{name}", call)
+"""
+# It stands in for the file that restores volumes.
+FILL = [
+    {f"{OURS}.fill": {"request": "{{ stack_fill }}"}, "register": "stack_filled"},
+]
+STEP = {
+    "hosts": "swarm_primary",
+    "gather_facts": False,
+    "tasks": [
+        {f"{OURS}.step": {"tag": tag}, "tags": [tag]} for tag in ("swarm", "images", "stack")
+    ],
+}
+
+
+class Swarm:
+    """m1 had the registry and the uploads. `events` are the steps, with the replicas of files."""
+
+    def __init__(self, folder, server, is_reinstalled, snapshots=(SNAPSHOT,)):
+        self.folder, self.events, self.fails = folder, [], ""
+        self.is_reinstalled, self.snapshots = is_reinstalled, list(snapshots)
+        self.nodes = [dead(PIN, REGISTRY_PIN), node("m2"), node("m3")]
+        self.services = [dead_swarm.registry(), dead_swarm.files(FILES)]
+        self.configs = [dead_swarm.release(1, "2", web=WEB, files=FILES)]
+        self._serve(server.routes)
+        self._set_stage()
+
+    def _serve(self, routes):
+        def update(entry, call):
+            entry["Spec"] = call.body
+
+        def register(kind, entry):
+            for name in (entry["ID"], entry["Spec"].get("Name")):
+                routes[f"GET /{kind}/{name}"] = entry
+                routes[f"POST /{kind}/{name}/update"] = partial(update, entry)
+
+        def create(call):
+            self.configs.append({"ID": "new", "Version": {"Index": 1}, "Spec": call.body})
+            register("configs", self.configs[-1])
+
+        routes[f"GET /configs/{replacement_record.NAME}"] = (404, {"message": "no such config"})
+        for kind in ("nodes", "services", "configs"):
+            routes[f"GET /{kind}"] = getattr(self, kind)
+            for entry in getattr(self, kind):
+                register(kind, entry)
+        routes["GET /configs"] = lambda _call: self.configs[:1]
+        routes["POST /configs/create"] = create
+        for name in self.STAND_INS:
+            routes[f"POST /stage/{name}"] = partial(self._respond, name)
+
+    STAND_INS = ("host_info", "step", "fill", "_registry_refill", "swarm_members")
+
+    def _respond(self, name, call):
+        return getattr(self, f"_{name.lstrip('_')}")(call.body)
+
+    def _set_stage(self):
+        (self.folder / "stacks/shop").mkdir(parents=True)
+        (self.folder / "stacks/shop/compose.yml").write_text("services: {web: {image: 'web:1'}}")
+        quiet = ("stack_lock", "stack_verdict", "swarm_nodes", "_container_save")
+        answers = {f"{OURS}.{name}": [({}, {})] for name in quiet}
+        answers |= {
+            f"{OURS}.credentials_plan": [({}, {"folder": str(self.folder), "kept": {}})],
+            f"{OURS}.work_plan": [({}, {"work": {}, "turns": [], "lock": False})],
+            f"{OURS}._volume_backup_info": [({}, {"snapshots": self.snapshots})],
+        }
+        self.stage = stage = Stage(self.folder / "stage", answers)
+        for name in self.STAND_INS:
+            stage._put(stage.swarm / f"plugins/action/{name}.py", ASKING)
+        socket = {"docker_host": {"type": "str", "default": f"unix://{self.folder}/s"}}
+        for name in ("_replacement_state", "_stack_data"):
+            text = (PROJECT / f"plugins/modules/{name}.py").read_text()
+            assert "**ENGINE_OPTIONS" in text
+            text = text.replace("**ENGINE_OPTIONS", f"**{socket!r}")
+            stage._put(stage.swarm / f"plugins/modules/{name}.py", text)
+        preflight = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[0]
+        stage._put(stage.swarm / "playbooks/site.yml", json.dumps([preflight, STEP]))
+        for shared in ("roles", "roles/stack", "roles/stack/tasks"):
+            (stage.swarm / shared).unlink()
+            (stage.swarm / shared).mkdir()
+            for source in (PROJECT / shared).iterdir():
+                (stage.swarm / shared / source.name).symlink_to(source)
+        stage._put(stage.swarm / "roles/stack/tasks/fill.yml", json.dumps(FILL))
+
+    def _note(self, event, **result):
+        self.events.append((event, self.files["Mode"]["Replicated"]["Replicas"]))
+        return {"changed": False, "failed": event == self.fails, **result}
+
+    def _host_info(self, call):
+        name = call["host"]
+        is_member = any(entry["ID"] == f"id-{name}" for entry in self.nodes)
+        if not (is_member or self.is_reinstalled):
+            return {"changed": False, "left_out": {name: "it is off"}}
+        listed = [
+            {**summary, "leader": summary["id"] == "id-m2", "reachability": reachability}
+            for summary in map(host.summarise_node, self.nodes)
+            for reachability in ["reachable" if summary["status"] == "ready" else "unreachable"]
+        ]
+        facts = info(name, files={}, secrets=[], locks=[], releases={}, volumes=[])
+        facts["swarm"] = (machine(name, "A", listed) if is_member else machine(name))["swarm"]
+        if is_member:
+            if record := replacement_record.read(self.configs):
+                facts[replacement_record.FACT] = asdict(record)
+            facts |= {"ports": {}, "stacks": host.summarise_services(self.services)}
+            facts["bound_labels"] = host.bound_labels(self.services)
+        return {"changed": False, **facts}
+
+    def _step(self, call):
+        if call["tag"] == "swarm":
+            self.nodes[0] = node("m1", PIN, REGISTRY_PIN)
+        return self._note(call["tag"])
+
+    def _swarm_members(self, call):
+        self.nodes[:] = [entry for entry in self.nodes if entry["ID"] not in call.get("remove", ())]
+        self.nodes[-1]["Spec"]["Labels"][REGISTRY_PIN] = "true"
+        return {"changed": True}
+
+    def _registry_refill(self, call):
+        digests = {FILES: digest("c")} if call.get("rebuilt") else {WEB: digest("a")}
+        return self._note("push", digests=digests, problems={})
+
+    def _fill(self, call):
+        data = [{"name": name, "time": SNAPSHOT["time"]} for name in call["request"]["onto"]]
+        return self._note(f"restore {call['request']['onto']}", data=data)
+
+    @property
+    def files(self):
+        return self.services[1]["Spec"]
+
+    def run(self, playbook, *words):
+        self.events.clear()
+        hosts = {name: {"ansible_host": f"10.0.0.{name[1:]}"} for name in ("m1", "m2", "m3")}
+        return self.stage.play(
+            playbook,
+            *words,
+            hosts=hosts,
+            stacks_dir=str(self.folder / "stacks"),
+            stack="shop",
+            volume_backup_repository="s3:https://storage.example/bucket",
+            registry_password="secret of the registry",
+        )
+
+
+@pytest.fixture
+def make_swarm(tmp_path, engine, monkeypatch):
+    monkeypatch.setenv("MOCK_ENGINE", f"unix://{tmp_path}/s")
+    return partial(Swarm, tmp_path, engine)
+
+
+def test_an_interrupted_replacement_is_finished_and_nothing_starts_before(make_swarm):
+    swarm = make_swarm(is_reinstalled=True)
+    swarm.fails = "push"
+    stopped = swarm.run("node_replace.yml", "-e", "node=m1")
+    assert stopped.code == 2, stopped.output
+    assert swarm.events[:1] == [("swarm", 0)], stopped.output
+    assert ("stack", 0) not in swarm.events
+
+    for playbook in ("site.yml", "deploy.yml", "start.yml"):
+        rejected = swarm.run(playbook)
+        assert (rejected.code, swarm.events) == (2, []), rejected.output
+        assert re.search("Run: .*node_replace.* -e node=m1", rejected.output), rejected.output
+
+    swarm.fails = ""
+    done = swarm.run("node_replace.yml", "-e", "node=m1")
+    assert done.code == 0, done.output
+    restore = swarm.events.index(("restore {'shop_uploads': 'm1'}", 0))
+    assert swarm.events[restore - 2 : restore] == [("images", 0), ("push", 0)]
+    assert swarm.events[restore + 1 :] == [("swarm", 1), ("images", 1), ("stack", 1)]
+    rebuilt = image("files", "2", "c")
+    assert swarm.files == dead_swarm.files(rebuilt)["Spec"]
+    assert read_records(swarm.configs)[0]["images"] == {"web": WEB, "files": rebuilt}
+    assert "shop_uploads is back as of" in done.output
+
+    again = swarm.run("node_replace.yml", "-e", "node=m1")
+    assert again.code == 0, again.output
+    assert swarm.events == [("swarm", 1), ("images", 1), ("stack", 1)]
+
+
+def test_a_removal_gives_the_volume_and_its_pin_to_another_node(make_swarm):
+    swarm = make_swarm(is_reinstalled=False)
+    done = swarm.run("node_remove.yml", "-e", "node=m1 dead=true")
+    assert done.code == 0, done.output
+    assert swarm.events[-1] == ("restore {'shop_uploads': 'm2'}", 0)
+    assert [PIN in entry["Spec"]["Labels"] for entry in swarm.nodes] == [True, False]
+    assert swarm.files["Mode"] == {"Replicated": {"Replicas": 1}}
+    again = swarm.run("node_remove.yml", "-e", "node=m1 dead=true")
+    assert (again.code, swarm.events) == (0, []), again.output
+
+
+def test_data_without_a_backup_needs_consent(make_swarm):
+    swarm = make_swarm(is_reinstalled=True, snapshots=())
+    before = json.dumps([swarm.services, swarm.configs])
+    rejected = swarm.run("node_replace.yml", "-e", "node=m1")
+    assert (rejected.code, swarm.events) == (2, []), rejected.output
+    assert "shop_files would start without shop_uploads" in rejected.output
+    dry = swarm.run("node_replace.yml", "-e", "node=m1 data=lost", "--check")
+    assert dry.code == 0, dry.output
+    assert json.dumps([swarm.services, swarm.configs]) == before
