@@ -20,6 +20,13 @@
     __all_statuses: "{{ ansible_play_hosts | map('extract', hostvars, '__postgres_status') }}"
     volume_backup_host_info: "{{ survey_host }}"
     volume_backup_nodes: "{{ __nodes }}"
+  module_defaults:
+    monsterstack.swarm._recovery:
+      typed:
+        without: "{{ without | default('') }}"
+        existing: "{{ existing | default('') }}"
+        snapshot: "{{ snapshot | default('') }}"
+        from_cluster: "{{ from_cluster | default('') }}"
   tasks:
     - name: Validate the inventory before any host is contacted
       ansible.builtin.import_role:
@@ -121,7 +128,7 @@
 
     - name: Record that only the volumes are missing
       monsterstack.swarm._recovery_state:
-        changes: {ready: "{{ __plan.releases | difference(__plan.restores) }}", is_open: true}
+        changes: {ready: "{{ __plan.releases | reject('in', __plan.restores) | list }}", is_open: true}
       delegate_to: "{{ __manager }}"
       run_once: true
 

@@ -1,7 +1,7 @@
 ---
 breaking_changes:
   - Edge - a request that matches no route gets the maintenance page with status 503 instead of 404, so clients and
-    search engines try again while the edge starts and during a recovery. Run ``monsterstack deploy --stack edge``.
+    search engines try again while the edge starts and during a recovery. Change checks that expect 404.
   - The command ``recover`` rejects ``--snapshot``, ``--from-cluster`` and ``--existing replace`` for stacks that it
     has already released with other data, instead of ignoring them. Use ``monsterstack volume restore``.
 minor_changes:

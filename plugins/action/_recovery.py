@@ -48,6 +48,7 @@ STEPS = (
 SPEC: dict[str, Any] = {
     "step": {"type": "str", "choices": list(STEPS), "required": True},
     "results": {"type": "dict", "default": {}},
+    "typed": {"type": "dict", "required": True},
 }
 # A further run gets all extra variables of this one, and reads only some of them.
 PASSED_ON = ("data", "existing", "from_cluster", "rehearsal", "snapshot", "without")
@@ -62,6 +63,7 @@ class ActionModule(ControllerAction):
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         self._context = Context(self._loader, self._templar, task_vars)
         self._values, self._results = self._context.values, args["results"]
+        self._typed = args["typed"]
         try:
             return {"changed": False, **getattr(self, f"_step_{args['step']}")()}
         except (AnsibleError, OSError, RecoveryError, ValueError) as problem:
@@ -235,11 +237,11 @@ class ActionModule(ControllerAction):
 
     @property
     def _without(self) -> list[str]:
-        return names_in(self._values.get("without") or "")
+        return names_in(self._typed["without"])
 
     @property
     def _choice(self) -> dict[str, str]:
-        return recovery_plan.choice_of(self._values)
+        return recovery_plan.choice_of(self._typed)
 
     @property
     def _statuses(self) -> list[Api]:

@@ -105,4 +105,4 @@ class ActionModule(ControllerAction):
     def _results(self, name: str) -> list[Api]:
         """Return each host's result of a task that loops over the hosts."""
         registered: Mapping[str, Any] = self._variables[name]
-        return [{**result, "host": result["__stack_host"]} for result in registered["results"]]
+        return [{**result, "host": result["__stack_node"]} for result in registered["results"]]

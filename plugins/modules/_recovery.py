@@ -19,9 +19,13 @@ options:
               volumes, copies, report]
     required: true
   results:
-    description: Results of earlier tasks, and extra variables.
+    description: Results of earlier tasks.
     type: dict
     default: {}
+  typed:
+    description: The extra variables that choose the data.
+    type: dict
+    required: true
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

@@ -15,8 +15,8 @@
   monsterstack.swarm._volume_restore:
     state: found
   loop: "{{ stack_fill.hosts }}"
-  loop_control: &each_host {loop_var: __stack_host}
-  delegate_to: "{{ __stack_host }}"
+  loop_control: &each_host {loop_var: __stack_node}
+  delegate_to: "{{ __stack_node }}"
   register: __stack_disks
 
 - name: Fill | List the mounts
@@ -30,7 +30,7 @@
     volumes: "{{ __stack_mounts.volumes }}"
   loop: "{{ stack_fill.hosts }}"
   loop_control: *each_host
-  delegate_to: "{{ __stack_host }}"
+  delegate_to: "{{ __stack_node }}"
   register: __stack_seen
 
 - name: Fill | Choose the snapshots
@@ -50,15 +50,15 @@
         logins: "{{ stack_fill.logins | default([]) }}"
       loop: "{{ __stack_loading }}"
       loop_control: *each_host
-      delegate_to: "{{ __stack_host }}"
+      delegate_to: "{{ __stack_node }}"
 
     - name: Fill | Fetch the backups into the volumes
       monsterstack.swarm._volume_restore:
         state: filled
-        volumes: "{{ stack_filled.hosts[__stack_host] }}"
+        volumes: "{{ stack_filled.hosts[__stack_node] }}"
       loop: "{{ stack_filled.hosts | list }}"
       loop_control: *each_host
-      delegate_to: "{{ __stack_host }}"
+      delegate_to: "{{ __stack_node }}"
 
     - name: Fill | Let the nodes read the shared folders anew
       monsterstack.swarm._volume_restore:
@@ -66,7 +66,7 @@
         refresh: "{{ stack_filled.remote }}"
       loop: "{{ stack_fill.hosts if stack_filled.remote else [] }}"
       loop_control: *each_host
-      delegate_to: "{{ __stack_host }}"
+      delegate_to: "{{ __stack_node }}"
   always:
     - name: Fill | Remove the containers that named the images
       monsterstack.swarm._recovery_data:
@@ -74,4 +74,4 @@
         volumes: "{{ stack_filled.dumps }}"
       loop: "{{ __stack_loading }}"
       loop_control: *each_host
-      delegate_to: "{{ __stack_host }}"
+      delegate_to: "{{ __stack_node }}"
