@@ -10,6 +10,7 @@ from dataclasses import asdict, dataclass, field, replace
 from typing import Any, TypeVar
 
 from ..model.api import Api
+from ..model.codec import decode
 from ..model.run_labels import labels_of
 from . import specs
 from .client import PROJECT_LABEL, Engine
@@ -61,9 +62,9 @@ class Replacement:
 
     @classmethod
     def of(cls, content: Mapping[str, Any]) -> Replacement:
-        nodes = [DeadNode(**node) for node in content.get("nodes", ())]
-        data = [LostData(**item) for item in content.get("data", ())]
-        return cls(**{**content, "nodes": nodes, "data": data})
+        nodes = [decode(DeadNode, node) for node in content.get("nodes", ())]
+        data = [decode(LostData, item) for item in content.get("data", ())]
+        return replace(decode(cls, content), nodes=nodes, data=data)
 
     @classmethod
     def in_facts(cls, facts: Api) -> Replacement:

@@ -158,7 +158,9 @@ def _plan_existing(plan: Plan, hosts: Sequence[Host], cluster_id: str, wishes: W
         return
     facts = (primary.info if primary else None) or {}
     bound = facts.get("bound_labels") or {}
-    wishes = replace(wishes, replacement=Replacement.in_facts(facts))
+    wishes = replace(
+        wishes, replacement=Replacement.in_facts(facts), tied=facts.get("tied_data", {})
+    )
     wishes = _plan_pins(plan, hosts, bound, nodes, wishes)
     # These include nodes that were removed, whose machines may still hold pinned data.
     former = {node_id for entry in bound.values() for node_id in entry.get("nodes", ())}

@@ -107,6 +107,7 @@ class Wishes:
     replace: Sequence[str] = ()  # hosts that must have been reinstalled
     # The volumes that each pin stands for, as far as the services that run tell: {label: [volume]}.
     volumes: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    tied: Mapping[str, Sequence[str]] = field(default_factory=dict)  # unpinned data by node ID
     lose_data: bool = False  # the operator gives up the data on a removed or replaced disk
     restores: bool = False  # the run restores a dead node's data, or asks before it is given up
     # The swarm's record of such a run.

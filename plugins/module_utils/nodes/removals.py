@@ -255,10 +255,7 @@ def _check_replaced_data(
         )
     if wishes.does_without(node):
         return None, None
-    remedy = (
-        "To restore what is missing from the backup: ansible-playbook playbooks/node_replace.yml "
-        f"-e node={host.name}"
-    )
+    remedy = _restore_advice(host)
     in_folders = any(label in wishes.volumes and not wishes.volumes[label] for label in held)
     if in_folders or (on_disk and not wanted):
         has = f"has {', '.join(on_disk)}" if on_disk else "has no named volume"
@@ -271,6 +268,32 @@ def _check_replaced_data(
         f"{earlier}: only its disk had the data of that label, and on {host.name} there is no "
         f"{gone} any more. {remedy}"
     ), None
+
+
+def _tied_data_error(host: Host, node: Mapping[str, Any], wishes: Wishes) -> str | None:
+    """Return an error if a service that names the host would start there without its data.
+
+    No fact shows a folder, so it counts as lost only if the engine is gone too.
+    """
+    on_disk = (host.info or {}).get("volumes") or ()
+    lost = [
+        name
+        for name in wishes.tied.get(node["id"], ())
+        if name not in on_disk and not (name.startswith("/") and host.engine.get("installed"))
+    ]
+    if not lost or wishes.does_without(node):
+        return None
+    return (
+        f"only the earlier {host.name} (node {node['id']}) had {', '.join(lost)}. "
+        f"{_restore_advice(host)}"
+    )
+
+
+def _restore_advice(host: Host) -> str:
+    return (
+        "To restore what is missing from the backup: ansible-playbook playbooks/node_replace.yml "
+        f"-e node={host.name}"
+    )
 
 
 def plan_replacements(plan: Plan, hosts: Sequence[Host], nodes: Nodes, wishes: Wishes) -> None:
@@ -286,7 +309,7 @@ def plan_replacements(plan: Plan, hosts: Sequence[Host], nodes: Nodes, wishes: W
             if node["hostname"] != hostname or not gone:
                 continue
             problem, notice = _check_replaced_data(host, node, wishes)
-            if problem:
+            if problem := problem or _tied_data_error(host, node, wishes):
                 # A run that joins no hosts leaves this one out, and can continue.
                 (plan.errors if wishes.joins else plan.notices).append(problem)
             if notice:

@@ -26,6 +26,7 @@ from ..release import move_record
 from ..release.services import standing
 from ..rollout.ports import published
 from ..stackfile import schedule
+from ..volumes import lost_data
 from ..volumes.container_data import disposable_paths
 from .stack_requests import records_filter
 
@@ -42,12 +43,14 @@ def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
     records = engine.get("/configs", filters=owners.FILTER)
     projects, recovery = owners.read_owners(records), recovery_record.read(records)
     replacement = replacement_record.read(records)
+    tied = lost_data.tied_data(services, nodes)
     pages = move_record.stacks_with_page(services)
     protections = read_protections(services, secrets)
     points = [asdict(one) for one in single_points.find(services, tasks, nodes)]
     running = running_tasks(services, tasks, nodes)
     return {
         **({RUNNING_FACT: running} if running else {}),
+        **({"tied_data": tied} if tied else {}),
         **({"single_points": points} if points else {}),
         **({"stack_protections": protections} if protections else {}),
         **({"move_pages": pages} if pages else {}),

@@ -19,6 +19,7 @@ from ..model.references import parse_reference
 from ..model.run_labels import labels_of
 from ..records import history
 from ..records.stored import (
+    IMAGE_LABEL,
     LOST_LABEL,
     MOVED_LABEL,
     RELEASE_LABEL,
@@ -160,4 +161,7 @@ def _with_image(digests: Mapping[str, str], spec: dict[str, Any]) -> dict[str, A
         return spec
     template = spec["TaskTemplate"]
     container = {**template["ContainerSpec"], "Image": image}
-    return {**spec, "TaskTemplate": {**template, "ContainerSpec": container}}
+    labels = dict(spec.get("Labels") or {})
+    if IMAGE_LABEL in labels:
+        labels[IMAGE_LABEL] = _followed(labels[IMAGE_LABEL], digests)
+    return {**spec, "Labels": labels, "TaskTemplate": {**template, "ContainerSpec": container}}

@@ -68,6 +68,19 @@ def loss_of(
     )
 
 
+def tied_data(services: Iterable[Api], nodes: Sequence[Api]) -> dict[str, list[str]]:
+    """Return by node ID the data that has no pin, because its service names the node otherwise."""
+    every = [node_from_api(node) for node in nodes]
+    tied: dict[str, set[str]] = {}
+    for service in _as_started(services):
+        names = {mounts.normal(mount.name) for mount in _own_data(service)} - {*SELF_FILLING}
+        if names and stopped.constraints(service["Spec"]) and not _labels_of(service):
+            places = _places([service], every)
+            if len(places) == 1:
+                tied.setdefault(places[0].node_id, set()).update(names)
+    return {node_id: sorted(names) for node_id, names in tied.items()}
+
+
 def with_backups(data: Sequence[LostData], snapshots: Sequence[Api]) -> list[LostData]:
     """Return the data with `has_backup`."""
     return [replace(item, has_backup=bool(snapshots_of(item, snapshots))) for item in data]

@@ -800,6 +800,24 @@ def test_no_swarm_is_initialised_while_the_docker_disk_is_unmounted() -> None:
     assert "m1: /var/lib/docker is in /etc/fstab and not mounted" in plan.errors[0]
 
 
+TIED: dict[str, tuple[str, dict[str, Any], Wishes, bool]] = {
+    "a missing volume": ("db", {}, Wishes(), True),
+    "the volume is there": ("db", {"volumes": ["db"]}, Wishes(), False),
+    "a folder on a new system": ("/srv", {"engine": "absent"}, Wishes(), True),
+    "a folder on a node that only left": ("/srv", {}, Wishes(), False),
+    "the run restores it": ("db", {}, Wishes(restores=True), False),
+}
+
+
+@pytest.mark.parametrize(("name", "disk", "wishes", "is_rejected"), TIED.values(), ids=TIED)
+def test_a_service_that_names_a_reinstalled_host_does_not_start_empty(
+    name: str, disk: dict[str, Any], wishes: Wishes, is_rejected: bool
+) -> None:
+    manager = host("m1", "A", [M1, OLD_W1], tied_data={"old": [name]})
+    plan = make_plan([manager, host("w1", **disk)], wishes)
+    assert ["node_replace.yml -e node=w1" in error for error in plan.errors] == [True] * is_rejected
+
+
 def test_a_reinstalled_host_does_not_block_a_run_without_joins() -> None:
     """A run that joins no nodes, such as a rollback, only prints a notice about the lost data."""
     nodes = redis_on("w1")

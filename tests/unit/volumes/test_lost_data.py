@@ -77,6 +77,12 @@ def test_a_volume_that_is_still_on_the_disk_is_not_lost():
     assert not lost_data.loss_of(["old"], [files()], NODES, kept=["shop_uploads"]).data
 
 
+def test_data_is_tied_to_a_node_only_without_a_pin():
+    named = service("shop_db", [volume("db"), folder("/srv")], ON_M1)
+    free = service("shop_web", [volume("cache")], ["node.role == manager"])
+    assert lost_data.tied_data([named, free, files()], NODES) == {"old": ["/srv", "db"]}
+
+
 def test_a_service_starts_as_it_was_unless_the_user_had_stopped_it():
     spec = files()["Spec"]
     assert lost_data.held(spec)["Mode"] == {"Replicated": {"Replicas": 0}}
