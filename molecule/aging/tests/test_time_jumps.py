@@ -1,7 +1,6 @@
 """Clusters and archives whose certificates have expired. These tests leave the nodes' clocks ahead,
 so this file must sort last."""
 
-import ssl
 import time
 
 import pytest
@@ -47,8 +46,8 @@ def assert_whole(notes):
     assert health.lasting_problems(cluster(), 120) == []
     until(lambda: notes.inside("cat", "/data/note") == "kept\n", 120, "the data")
     assert cluster().specs()["swarm/EncryptionConfig/AutoLockManagers"] is True
-    served = ssl.get_server_certificate((manager.address, REGISTRY_PORT), timeout=20)
-    manager.run(f"echo '{served}' | openssl x509 -checkend 0")
+    served = f"timeout 20 openssl s_client -connect {manager.address}:{REGISTRY_PORT} </dev/null"
+    manager.run(f"{served} | openssl x509 -checkend 0")
 
 
 @pytest.mark.parametrize("days", [100, 1096])

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import collections
-import http.client
 import re
-import ssl
 import time
 from typing import Any
 
@@ -14,6 +12,7 @@ import pytest
 from tests.machines.cluster import Node, assert_no_secret, cluster, everything_said_on
 from tests.machines.monsterstack import LIMITS, SERVICES
 from tests.machines.rollouts import images
+from tests.machines.walls import REGISTRY, scan
 
 pytestmark = pytest.mark.machines
 
@@ -56,16 +55,17 @@ class TestFromOutside:
         assert cluster().workers[0].get(path)[1]["x-cache"] == "backend"
         assert cluster().workers[1].get(path)[1]["x-cache"] in ("redis", "lru")
 
-    def test_the_registry_speaks_tls_and_wants_a_login(self) -> None:
-        node = cluster().workers[0]
-        status, _headers, body = node.get("/v2/", port=5443)
-        assert (status, b"HTTPS server" in body) == (400, True)
-        context = ssl.create_default_context(cafile=cluster().credentials / "registry_ca.pem")
-        context.check_hostname = False  # the name is known to the nodes, not to the controller
-        connection = http.client.HTTPSConnection(node.address, 5443, context=context, timeout=10)
-        connection.request("GET", "/v2/_catalog")
-        assert connection.getresponse().status == 401
-        connection.close()
+    def test_swarms_ports_and_the_registry_are_closed(self) -> None:
+        for node in cluster().nodes:
+            assert scan(node.address, {22, 2377, 7946, REGISTRY}) == {22}
+
+    def test_the_registry_speaks_tls_to_a_node_and_wants_a_login(self) -> None:
+        node, address = cluster().workers[0], f"registry.swarm.internal:{REGISTRY}"
+        curl = "curl --silent --noproxy '*' --max-time 20"
+        assert "HTTPS server" in node.run(f"{curl} http://{address}/v2/")
+        trust = f"--cacert /etc/docker/certs.d/{address}/ca.crt"
+        response = node.run(f"{curl} {trust} --include https://{address}/v2/_catalog")
+        assert response.split()[1] == "401"
 
 
 class TestRunsAgain:
