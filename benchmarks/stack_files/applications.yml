@@ -80,7 +80,7 @@ templates:
     route: ["web:8000"]
     absent:
       web: {runserver: runserver|development server, '"target": "/code"': /code\b}
-    unmet: {settings.py allows only localhost: ALLOWED_HOSTS}
+    # Its settings.py allows only localhost. Only a release observes that, so no message is due here.
   fastapi/full-stack-fastapi-template:
     commit: 68adb40d37425f6f8668ec7e5a054500d045e43e
     files: [compose.yml, compose.deploy.yml]

@@ -18,7 +18,7 @@ from ..plugin_utils.output import printing
 from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.output.subcommands import Invocation
 from ..plugin_utils.runtime.controller_action import ControllerAction
-from ..plugin_utils.scaffold import compose_project, first_vault, project
+from ..plugin_utils.scaffold import compose_project, example, first_vault, project
 from ..plugin_utils.scaffold.application_report import offline_lint
 from ..plugin_utils.scaffold.compose_project import Options, Plan
 
@@ -30,19 +30,12 @@ SPEC: dict[str, Any] = {
     "port": {"type": "int"},
     "pipeline": {"type": "bool", "default": False},
 }
-NEXT = (
-    "Next, in that directory:",
-    "1. Write your servers' addresses into inventory/hosts.yml.",
-    "2. Set ansible_user and domain in inventory/group_vars/all/cluster.yml.",
-    "3. Run: ansible-playbook monsterstack.swarm.site",
-)
 READY = "Next, in {}, run: {}"
 READ_FIRST = "Read the warnings above first: a site can start and still be wrong or unsafe."
 NOT_READY = (
     "The project is written, but cannot be released yet. Correct the errors above, and in {} run: "
     "ansible-playbook monsterstack.swarm.lint -e offline=true -e stack={}"
 )
-SHORT_FORM = "   With the monsterstack command (see README.md): monsterstack apply"
 
 
 class ActionModule(ControllerAction):
@@ -109,12 +102,11 @@ class ActionModule(ControllerAction):
         return folder, self._plan(folder, args), bool(args["host"])
 
     def _report(self, folder: Path, plan: Plan) -> str:
-        """Print the lint, the public ports and the next step. Return why `apply` would fail."""
+        """Print the lint and the next step. Return why `apply` would fail."""
         passed, output = offline_lint(folder, plan.linted)
         printing.say(self._display, output, quoted=True)
         # A lint that cannot read the stack stops before its own rules.
         self._warn([one for one in plan.findings if one.problem not in " ".join(output)])
-        printing.say(self._display, compose_project.state(folder, plan.linted))
         if not passed or any(found.level == Level.ERROR for found in plan.findings):
             return NOT_READY.format(folder, plan.linted)
         has_warnings = plan.findings or any("[WARNING]" in line for line in output)
@@ -134,17 +126,17 @@ class ActionModule(ControllerAction):
         given = {one.name: args[one.name] for one in fields(Options) if args[one.name]}
         existing, url = compose_project.existing_stack(folder), args["collection_url"]
         stack = project.stack_name(folder, args["stack"] or existing)
-        if given:
-            plan = compose_project.new(folder, stack, Options(**given), self._ask)
-        elif existing:
+        has_pipeline = (folder / "ci/playbook").is_file()
+        if not given and example.is_wanted(folder, stack):
+            return compose_project.with_pipeline(example.plan(folder, stack), folder, stack, url)
+        if existing and not given:
             plan = compose_project.existing(folder, existing)
+        elif has_pipeline and not given:
+            # A project around a stack file for Swarm has the pipeline's lists in its root.
+            return Plan(project.pipeline(folder, stack, url), compose_project.IGNORED)
         else:
-            lines = [f"The project {folder} has the stack {stack}.", *NEXT]
-            lines += [] if Invocation.current() else [SHORT_FORM]
-            # Without a .gitignore, the project gets the example's, which has these lines.
-            ignored = compose_project.IGNORED if (folder / ".gitignore").exists() else ()
-            return Plan(project.files(folder, stack, url), ignored, lines)
-        if args["pipeline"] or (folder / "ci/playbook").is_file():
+            plan = compose_project.new(folder, stack, Options(**given), self._ask)
+        if args["pipeline"] or has_pipeline:
             return compose_project.with_pipeline(plan, folder, stack, url)
         if url:
             raise ValueError("collection_url: only a pipeline uses it. Add -e pipeline=true.")

@@ -8,10 +8,10 @@ DOCUMENTATION = r"""
 module: _project_files
 short_description: "[PRIVATE] Create a project with an inventory, a stack and a CI/CD pipeline"
 description:
-  - Writes the files of the collection's C(examples/project) that the directory does not have.
+  - Writes the missing files of a project around a Compose file, and runs the offline lint.
   - A new project also gets a random vault password.
-  - With O(host), it writes a smaller project around an existing Compose file, with an override
-    file for the server. It then runs the offline lint, and fails if a release would.
+  - Without O(host), a directory without an application gets that of C(examples/project), and a
+    pipeline. With O(host), the task fails if a release would.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private
 options:

@@ -1,15 +1,14 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find what runs an application for development, and what its own image does in production."""
+"""Read the commands that a service runs, and find a development server among them."""
 
 from __future__ import annotations
 
 import json
 import os
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 from pathlib import Path
 
 from ...module_utils.model.findings import Finding, warning
@@ -24,27 +23,18 @@ _SERVER = re.compile(
     r"|react-scripts start|nodemon|ts-node-dev|(?:tsx|dotnet|cargo) watch|debugpy"
     r"|--(?:reload|watch|inspect|debug))(?![\w-])"
 )
-_DEBUG = re.compile(
-    r"(?i)(?:\w+_)?DEBUG(?:_MODE)?=(?:1|true|on|yes)|(?:\w+_)?ENV(?:IRONMENT)?=dev(?:elopment)?"
-)
 _BRANCH = re.compile(
     r"(?m)(?:^|[;&|(\"']|\b(?:then|else|do)\b|-c)[ \t]*(if|case|fi|esac)(?![\w=.-])"
 )
 _REMARK = re.compile(
     r"""(?m)(?:^|(?<=\s))#.*|\b(?:echo|printf) (?:"[^"\n]*"|'[^'\n]*'|[^;&|\n])*"""
 )
-_PRODUCTION = re.compile(r"(?i)0|false|off|no|prod(?:uction)?")
 
 
 def named_files(service: Service) -> list[Path]:
     """Return the paths in a service's build context that the words of its command may name."""
-    return files_for(service, re.findall(r"[\w./-]+", service.command)[:20])
-
-
-def files_for(service: Service, words: Iterable[str]) -> list[Path]:
-    """Return the paths in a service's build context that these words may name."""
     names: list[str] = []
-    for word in words:
+    for word in re.findall(r"[\w./-]+", service.command)[:20]:
         name, parts = os.path.basename(word), word.strip("/").split("/")
         names += [source for source in service.built.sources if os.path.basename(source) == name]
         names += [f"{source}/{name}" for source in service.built.sources]
@@ -115,31 +105,6 @@ def development_server(application: Application, service: Service) -> tuple[str,
         if re.search(r"(?i)(?<![a-z])dev(?:elopment)?(?![a-z])", str(build.get(key))):
             return application.place(service, "build", key), f"{key}: {build[key]}"
     return None
-
-
-def with_own_command(application: Application, service: Service, port: int) -> Service | None:
-    """Return the service with its image's command, if that replaces a development server.
-
-    The image must expose `port`, and the Compose file's command must do nothing else.
-    """
-    own = replace(service, body={k: v for k, v in service.body.items() if k != "command"})
-    is_alone = service.body.get("entrypoint") is None and not re.search("[;&|\n]", service.command)
-    # One word, such as bash or node, only opens a prompt.
-    serves = port in service.built.exposed and " " in service.built.command
-    is_replaced = is_alone and serves and development_server(application, service)
-    return own if is_replaced and not development_server(application, own) else None
-
-
-def production_defaults(service: Service) -> Iterator[tuple[str, bool, str]]:
-    """Yield the settings for development that override the Dockerfile's own for production.
-
-    Each is a name, whether it is a build argument, and the Dockerfile's value.
-    """
-    for is_argument, values in ((False, service.environment), (True, service.arguments)):
-        for name, value in values.items():
-            default = service.built.variables.get(name, "")
-            if _DEBUG.fullmatch(f"{name}={value}") and _PRODUCTION.fullmatch(default):
-                yield name, is_argument, default
 
 
 def check_server(application: Application, service: Service) -> Iterator[Finding]:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -19,23 +19,16 @@ from .env_advice import to_set
 from .kinds import is_database
 from .model import Application
 from .on_server import ServerApplication
-from .proxies import Proxy, proxies_of
-
-OVERRIDE = data.OVERRIDE
+from .proxies import proxies_of
 
 
-def behind(
-    application: Application, proxies: Mapping[str, Proxy], routed: Iterable[str]
-) -> set[str]:
-    """Return the routed services, and those that their proxies pass requests to."""
-    found, waiting = set(), list(routed)
-    while waiting:
-        if (name := waiting.pop()) in application.services and name not in found:
-            found.add(name)
-            if proxy := proxies.get(name):
-                names = [target.service for target in proxy.upstreams]
-                waiting += names or application.services[name].needs
-    return {name for name in found if name in routed or not is_database(application.services[name])}
+def behind(application: Application, routed: Collection[str]) -> set[str]:
+    """Return the services that requests can reach. A proxy may pass them to any but a database."""
+    services = application.services
+    reached = services.keys() & routed
+    if reached & proxies_of(application).keys():
+        reached |= {name for name, service in services.items() if not is_database(service)}
+    return reached
 
 
 def _addresses(application: Application, definition: Definition, domain: str) -> Iterator[Finding]:
@@ -77,9 +70,9 @@ def check(
         found += secrets.check_known(application)
     if not (routes or definition.is_compose):
         return found
-    proxies, domain = proxies_of(application), values.get(DOMAIN, "")
+    domain = values.get(DOMAIN, "")
     public = [str(one["service"]) for one in routes if not (one.get("allow") or one.get("users"))]
-    for name in sorted(behind(application, proxies, public)):
+    for name in sorted(behind(application, public)):
         found += debuggers.check(application, application.services[name])
     if not definition.is_compose:
         return list(dict.fromkeys(found))

@@ -85,16 +85,6 @@ def for_new_postgres(service: Service) -> list[Volume]:
     return [old] if old and old.kind == "volume" and old.source and POSTGRES not in mounts else []
 
 
-def of_placeholders(service: Service) -> list[Volume]:
-    """Return the mounts of a data folder whose source is still an example's /path/to/…."""
-    return [
-        mount
-        for mount in service.mounts
-        if re.fullmatch(r"/path/to/[^.]+", mount.source) and not mount.read_only
-        if not posixpath.splitext(mount.target)[1]
-    ]
-
-
 def holds_project(application: Application, mount: Volume, root: Path) -> bool:
     """Return whether a mount's source is the folder `root`, or one above it."""
     is_local = mount.source.startswith((".", str(application.folder)))

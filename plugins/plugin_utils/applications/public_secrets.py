@@ -16,7 +16,6 @@ from .env_advice import COMMAND, to_set
 from .kinds import is_database
 from .lint import behind
 from .model import Application
-from .proxies import proxies_of
 from .secrets import IN_GIT, OWN_KEY, PLACEHOLDER, KnownSecret, holders, known_secrets
 
 RULE = "secret-public"
@@ -31,7 +30,7 @@ def find(application: Application, definition: Definition) -> Iterator[KnownSecr
     if not routed:
         services = application.services.values()
         public = {own.name for own in services if any(not port.is_loopback for port in own.ports)}
-    public = behind(application, proxies_of(application), public)
+    public = behind(application, public)
     for known in known_secrets(application):
         # A password may be that of a database with data, which only the stack's services reach.
         is_key = OWN_KEY.fullmatch(known.name) or known.name.endswith(("SECRET", "SALT"))

@@ -112,7 +112,7 @@ def web_target(
             )
         possible = [Target(name, port) for name in names]
     likely = set(filter(is_likely, possible))
-    # A request passes a proxy before it reaches the proxy's services.
+    # A request passes a proxy before it reaches the services whose labels name it.
     inner = {
         target.service
         for name in {one.service for one in likely} & proxies.keys()

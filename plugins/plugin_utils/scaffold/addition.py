@@ -13,7 +13,6 @@ from pathlib import Path
 
 from ...module_utils.stackfile.definition import FILE
 from ...module_utils.stackfile.routes import EDGE
-from ..applications import files as application_files
 from ..applications import web_service
 from ..env import encrypted_files
 from . import compose_project, project, stack_list
@@ -83,8 +82,8 @@ def in_project(
     domain = compose_project.validated_host("new_domain", options.domain)
     home.check_new(stack, domain)
     folder = home.root / "stacks" / stack
-    paths = _compose_files(source, options)
-    if compose_project.listed_files(folder / FILE)[: len(paths)] == paths:
+    choice = compose_project.chosen(source, options, ask)
+    if compose_project.listed_files(folder / FILE)[: len(choice.paths)] == choice.paths:
         has_choices = compose_project.has_choices(folder / FILE, options, domain)
         if domain not in home.stacks.get(stack, [domain]) or not has_choices:
             raise ValueError(compose_project.OTHER_SETTINGS.format(home.root, folder / FILE))
@@ -98,7 +97,7 @@ def in_project(
             line = compose_project.env_line(stack, own, domain)
             return {settings: f"---\n{line}"} if line else {}
 
-        layout = Layout(source, domain, texts, settings, home.is_trusted, f"'{domain}'")
+        layout = Layout(source, choice, domain, texts, settings, home.is_trusted, f"'{domain}'")
         plan = compose_project.around(home.root, stack, layout, options, ask)
     replaced = {} if stack in home.stacks else home.listing(stack)
     return replace(plan, replaced=replaced, command=f"{DEPLOY} -e stack={stack}")
@@ -139,7 +138,7 @@ def _new_project(
     home.check_new("", domain)
     if stack in home.stacks:
         raise ValueError(f"stack: this cluster has a stack {stack}. Name another: -e stack=NAME")
-    _compose_files(folder, options)
+    choice = compose_project.chosen(folder, options, ask)
 
     def texts(own: Mapping[str, str]) -> dict[str, str]:
         settings = OWN_SETTINGS.format(
@@ -151,7 +150,7 @@ def _new_project(
         config = text_or_empty(project.EXAMPLE / "ansible.cfg")
         return {"ansible.cfg": config, HOSTS: hosts, SETTINGS: settings}
 
-    layout = Layout(folder, domain, texts, SETTINGS, home.is_trusted)
+    layout = Layout(folder, choice, domain, texts, SETTINGS, home.is_trusted)
     return compose_project.around(folder, stack, layout, options, ask)
 
 
@@ -166,12 +165,3 @@ def _renewed_hosts(folder: Path, access: Access, hosts: str) -> dict[str, File]:
             "cluster of its own. If it has none, write a manager's address there."
         )
     return {HOSTS: File(hosts.encode)} if text.startswith(COPIED) and text != hosts else {}
-
-
-def _compose_files(source: Path, options: Options) -> list[Path]:
-    choices = application_files.choices(source, options.compose_file)
-    if len(choices) > 1:
-        names = (",".join(os.path.relpath(path) for path in one.paths) for one in choices)
-        lines = (f"  -e compose_file={name}" for name in names)
-        raise ValueError("\n".join(["The Compose files are ambiguous. Add one of these:", *lines]))
-    return list(choices[0].paths)

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What `init` reports about a project once its files are written."""
+"""Lint a project once `init` has written its files."""
 
 from __future__ import annotations
 
@@ -11,11 +11,6 @@ from pathlib import Path
 
 from ansible import constants
 
-from ...module_utils.stackfile import dialect, private_ports
-from ...module_utils.stackfile.completion import completed
-from ...module_utils.stackfile.definition_data import Definition
-from ...module_utils.stackfile.routes import labels_of
-from ..applications.model import Application
 from ..output.subcommands import Invocation
 
 
@@ -51,25 +46,3 @@ def offline_lint(folder: Path, stack: str) -> tuple[bool, list[str]]:
         if line and "still working" not in line and not line.startswith("Failed after ")
     ]
     return done.returncode == 0, lines
-
-
-def public_ports(application: Application, definition: Definition) -> str:
-    """Return a line with the ports that a first release opens. Raises ComposeError."""
-    services = {
-        name: {**service.body, "ports": [port.entry for port in service.ports]}
-        for name, service in application.services.items()
-    }
-    routes = labels_of("", definition.routes)
-    document = completed({"services": services, dialect.KEY: {}}, {}, {}, {}, {}, routes)
-    listed = private_ports.find(private_ports.declaring(document, definition.public_ports), {})
-    ports = [
-        f"{port.published or f'one that Swarm chooses for {port.target}'}"
-        f"{'' if port.protocol == 'tcp' else f'/{port.protocol}'} ({name})"
-        for name, port in ((item.service, item.port) for item in listed if not item.reason)
-    ]
-    ports += [
-        f"every port of {name} (network_mode: host)"
-        for name, service in application.services.items()
-        if service.body.get("network_mode") == "host"
-    ]
-    return f"Public ports: {', '.join(['80 and 443 (the edge)', *ports])}."

@@ -23,22 +23,20 @@ from ...module_utils.model.findings import Finding, Level
 from ...module_utils.preflight.projects import VARIABLE as PROJECT_NAME
 from ...module_utils.preflight.stack_folders import is_override
 from ...module_utils.stackfile.definition import FILE, VARIABLE, inventory_variable
-from ...module_utils.stackfile.definition_data import Definition, lists_override
+from ...module_utils.stackfile.definition_data import OVERRIDE, Definition, lists_override
 from ...module_utils.stackfile.schema import as_list, as_mapping
 from ..applications import example_env, open_values, web_service
 from ..applications import files as application_files
 from ..applications import lint as application_lint
 from ..applications.addresses import SITE, own_value
 from ..applications.files import Choice
-from ..applications.lint import OVERRIDE
 from ..applications.model import Application
 from ..applications.proxies import proxies_of
-from ..output.subcommands import PROGRAM, Invocation, option_name
 from ..runtime import ignored_folders
-from ..stackfile import env_files, plain_stacks
+from ..stackfile import env_files
 from . import port_choices, project, server_override
-from .application_report import public_ports
 from .application_servers import Server, hosts_text, is_address
+from .port_choices import UNROUTED
 from .project import File, text_or_empty
 
 HOSTS, SETTINGS = "inventory/hosts.yml", "inventory/group_vars/all/cluster.yml"
@@ -46,7 +44,6 @@ HOSTS, SETTINGS = "inventory/hosts.yml", "inventory/group_vars/all/cluster.yml"
 FOLDERS = ("inventory", "credentials", "backups", "artifacts")
 IGNORED = (f"/{project.PASSWORD}", "/credentials/", "/backups/", "/artifacts/")
 IGNORED_WITH_PIPELINE = ("/collections/ansible_collections/", "/.cache/pip/")
-PIPELINE = (".gitlab-ci.yml", ".github/", "ci/", "inventory/group_vars/", "requirements.yml")
 # Applications use these names themselves, so the pipeline has its own in ci/.
 MOVED = re.compile(r"requirements\.txt|constraints\.txt|vendor/(?=monsterstack)")
 DOMAIN_LINE = r"""(?m)^domain: ["']?([\w.:-]+)"""
@@ -110,6 +107,7 @@ class Layout:
     """
 
     source: Path
+    choice: Choice
     domain: str
     texts: Callable[[Mapping[str, str]], dict[str, str]]
     settings: str
@@ -145,7 +143,8 @@ def new(folder: Path, stack: str, options: Options, ask: web_service.Ask) -> Pla
             SETTINGS: _settings(stack, domain, options.email, own),
         }
 
-    layout = Layout(folder, domain, texts, SETTINGS, bool(options.email))
+    choice = chosen(folder, options, ask)
+    layout = Layout(folder, choice, domain, texts, SETTINGS, bool(options.email))
     return around(folder, stack, layout, options, ask)
 
 
@@ -153,19 +152,19 @@ def around(
     folder: Path, stack: str, layout: Layout, options: Options, ask: web_service.Ask
 ) -> Plan:
     """Plan an application's stack in the project `folder`. Raises ValueError and OSError."""
-    choice = _chosen(layout.source, stack, options, ask)
-    others = application_files.others_than(layout.source, choice.paths)
+    others = application_files.others_than(layout.source, layout.choice.paths)
     try:
-        plan = _around(folder, stack, layout, choice, options, ask)
+        plan = _around(folder, stack, layout, options, ask)
     except ValueError as problem:
         raise ValueError("\n".join([str(problem), *others])) from None
     return replace(plan, lines=[*plan.lines[:1], *others, *plan.lines[1:]])
 
 
 def _around(
-    folder: Path, stack: str, layout: Layout, choice: Choice, options: Options, ask: web_service.Ask
+    folder: Path, stack: str, layout: Layout, options: Options, ask: web_service.Ask
 ) -> Plan:
     home, source, domain = folder / "stacks" / stack, layout.source, layout.domain
+    choice = layout.choice
     paths, first = list(choice.paths), Application(choice.paths)
     examples = example_env.missing_files(first)
     planned = example_env.copies(first, examples)
@@ -205,6 +204,16 @@ def _around(
             f"HTTPS for {route['host']}{route.get('path', '')} goes to "
             f"{route['service']}:{route['port']}, with a certificate from {signer}."
             for route in definition.routes
+        ),
+        *(
+            f"The port {port} is {answer}."
+            for port, answer in choices.items()
+            if answer in UNROUTED
+        ),
+        *(
+            f"Every port of {name} is public, because it has network_mode: host."
+            for name, service in app.services.items()
+            if service.body.get("network_mode") == "host"
         ),
         FORWARDED,
     ]
@@ -286,20 +295,8 @@ def _changes(stack: str, override: server_override.Override) -> list[str]:
     return lines and [f"stacks/{stack}/{OVERRIDE} has these changes:", *lines]
 
 
-def state(folder: Path, stack: str) -> list[str]:
-    """Return the line about public ports, for written files."""
-    home = folder / "stacks" / stack
-    with suppress(ValueError, LookupError, TypeError):  # the lint has reported it
-        written = _definition(home / FILE)
-        definition = Definition(dialect="compose", files=written["files"])
-        values = plain_stacks.values_of(home, definition, {})
-        app = Application(listed_files(home / FILE), values, None, written.get("profiles", ()))
-        return [public_ports(app, Definition.of(written))]
-    return []
-
-
-def _chosen(folder: Path, stack: str, options: Options, ask: web_service.Ask) -> Choice:
-    """Return the Compose files. Raises ValueError with a command for each choice."""
+def chosen(folder: Path, options: Options, ask: web_service.Ask) -> Choice:
+    """Return the Compose files. Raises ValueError with an option for each choice."""
     choices = application_files.choices(folder, options.compose_file)
     if len(choices) == 1:
         return choices[0]
@@ -308,27 +305,8 @@ def _chosen(folder: Path, stack: str, options: Options, ask: web_service.Ask) ->
     answer = ask("\n".join([*menu, "Which NUMBER has the Compose files for the server?"])).strip()
     if answer.isdecimal() and 0 < int(answer) <= len(choices):
         return Choice(choices[int(answer) - 1].paths)
-    values = {
-        "stack": "" if stack == project.stack_name(folder, None) else stack,
-        "host": ",".join(options.host),
-        **{name: getattr(options, name) for name in ("domain", "email", "service")},
-        "expose": ",".join(options.expose),
-        "http_port": str(options.port or ""),
-    }
-    commands = [_command(folder, values | {"compose_file": ",".join(one)}) for one in names]
-    raise ValueError("\n".join(["The Compose files are ambiguous. Run one of these:", *commands]))
-
-
-def _command(folder: Path, values: Mapping[str, str]) -> str:
-    """Return the command line of an init with these extra variables."""
-    given, here = {name: text for name, text in values.items() if text}, os.path.relpath(folder)
-    if Invocation.current():
-        words = [word for name, text in given.items() for word in (option_name(name), text)]
-        return f"  {shlex.join([PROGRAM, 'init', here, *words])}"
-    words = ["ansible-playbook", "monsterstack.swarm.init"]
-    for name, text in {"dir": here, **given}.items():
-        words += ["-e", f"{name}={text}" if shlex.quote(text) == text else json.dumps({name: text})]
-    return f"  {shlex.join(words)}"
+    lines = (f"  -e compose_file={shlex.quote(','.join(files))}" for files in names)
+    raise ValueError("\n".join(["The Compose files are ambiguous. Add one of these:", *lines]))
 
 
 def _validate(home: Path, paths: Sequence[Path], override: str, given: Mapping[str, str]) -> None:
@@ -411,15 +389,16 @@ def with_pipeline(plan: Plan, folder: Path, stack: str, url: str | None) -> Plan
     if not (paths := listed_files(definition, text_of(f"stacks/{stack}/{FILE}"))):
         raise ValueError(f"stack: {definition} lists no `files`. Name the application's stack.")
     # Only the inventory may have a variable's value, so the files' errors do not count here.
-    builds = any(re.search(r"\bbuild\"? *:", text_or_empty(path)) for path in paths)
+    texts = (text_of(os.path.relpath(path, folder)) for path in paths)
+    builds = any(re.search(r"\bbuild\"? *:", text) for text in texts)
     with suppress(ValueError):
         builds = bool(web_service.read(definition.parent, paths).builds)
     domain = re.search(DOMAIN_LINE, text_of(SETTINGS))
     files = dict(plan.files)
-    for name, file in project.files(folder, stack, url).items():
+    for name, file in project.pipeline(folder, stack, url).items():
         if MOVED.match(name):
             files[f"ci/{name}"] = file
-        elif name.startswith(PIPELINE) and name != SETTINGS:
+        else:
             text = MOVED.sub(r"ci/\g<0>", file.content().decode())
             if domain:
                 text = text.replace(f"DOMAIN: {stack}.example.com", f'DOMAIN: "{domain[1]}"')

@@ -20,6 +20,7 @@ from ..applications.proxies import Proxy
 from ..applications.web_service import Ask
 
 SITE, PUBLIC, CLOSED = "site", "public", "closed"
+UNROUTED = (PUBLIC, CLOSED)
 ANSWERS = "site, a path such as /api, a subdomain such as api., public or closed"
 _ROUTE = re.compile(r"(?:/[\w~-][\w.~-]*)+|(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?\.)+", re.ASCII)
 _ATTEMPTS = 3
@@ -44,7 +45,7 @@ def _validated(answer: str, choices: Choices, domain: str, is_http: bool = True)
     """Return an answer in its usual form. Raises ValueError."""
     answer = (answer.rstrip("/") or SITE) if answer.startswith("/") else answer.lower()
     answer = answer.removesuffix(domain) if answer.endswith(f".{domain}") else answer
-    if answer in (PUBLIC, CLOSED):
+    if answer in UNROUTED:
         return answer
     if not is_http:
         raise ValueError("A range or a UDP port can only be public or closed.")
@@ -84,7 +85,7 @@ def completed(
     for port, answer in known.items():
         if port in published:
             _validated(answer, {}, domain, published[port])
-        elif answer in (PUBLIC, CLOSED) or not _is_unpublished(application, port):
+        elif answer in UNROUTED or not _is_unpublished(application, port):
             raise ValueError(
                 f"expose: the containers' ports are {', '.join(published)}, not {port}."
             )

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The files of a user's new project, made from examples/project."""
+"""Write a project's files, and read those of examples/project."""
 
 from __future__ import annotations
 
@@ -30,6 +30,7 @@ EXAMPLE_NAME = re.compile(r"\bshop\b")
 # Part of host names, image names and variables, with room for a preview's ending.
 NAME = re.compile(r"[a-z](?:[a-z0-9-]{0,28}[a-z0-9])?")
 PASSWORD = ".vault-password"
+_PIPELINE = re.compile(r"\.git(?:lab|hub)|ci/|requirements|inventory/.*/(?:previews|registry)\.yml")
 
 
 @dataclass(frozen=True)
@@ -61,18 +62,24 @@ def stack_name(folder: Path, given: str | None) -> str:
     return given or next(name for name in (*earlier, own, "main") if is_usable(name))
 
 
-def files(folder: Path, stack: str, url: str | None) -> dict[str, File]:
-    """All files of the project, by relative path. Raises ValueError for a URL with a password."""
-    if url and "://" in url and urlsplit(url).password:
-        raise ValueError("collection_url: it has a password, which would be committed. Remove it.")
-    found = password(folder)
+def example_files(stack: str) -> dict[str, File]:
+    """Return the example's files for a stack, by relative path."""
+    files = {}
     for path in sorted(EXAMPLE.rglob("*")):
         if path.is_file() and "__pycache__" not in path.parts:
             text = EXAMPLE_NAME.sub(stack, text_or_empty(path))
             # Two repositories may have one directory name.
             text = re.sub(r"(?m)^project_name: .*", rf"\g<0>-{secrets.token_hex(4)}", text)
-            name = EXAMPLE_NAME.sub(stack, path.relative_to(EXAMPLE).as_posix())
-            found[name] = File(text.encode, 0o777 if text.startswith("#!") else 0o666)
+            mode = 0o777 if text.startswith("#!") else 0o666
+            files[path.relative_to(EXAMPLE).as_posix()] = File(text.encode, mode)
+    return files
+
+
+def pipeline(folder: Path, stack: str, url: str | None) -> dict[str, File]:
+    """Return the pipeline's files. Raises ValueError for a URL with a password."""
+    if url and "://" in url and urlsplit(url).password:
+        raise ValueError("collection_url: it has a password, which would be committed. Remove it.")
+    found = {name: file for name, file in example_files(stack).items() if _PIPELINE.match(name)}
     found["constraints.txt"] = File(_constraints)
     archive = f"vendor/monsterstack-swarm-{_version()}.tar.gz"
     source = {"name": url, "type": "git"} if url else {"name": f"./{archive}", "type": "file"}

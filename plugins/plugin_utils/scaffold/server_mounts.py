@@ -58,7 +58,7 @@ class MountPlan:
 
     def _volume(self, source: str) -> str:
         """Return the volume for a folder. Services with the same folder share it."""
-        short = source.removeprefix("/path/to/").replace("~", "home").replace("..", "up")
+        short = source.replace("~", "home").replace("..", "up")
         name = "-".join(["dir", *re.findall(r"[a-zA-Z0-9]+", short)])
         while self.volumes.get(name, source) != source or name in self._defined:
             name += "-2"
@@ -125,8 +125,7 @@ class MountPlan:
             return f"{mount.source}:{POSTGRES}", [reason]
         if mount.kind == "bind" and (volume := self._folders.get(path)):
             return f"{volume}:{place}", [f"It shares {mount.source} through the volume {volume}."]
-        is_home = source.startswith("~/") and self._is_home_data(source, path)
-        if not (is_home or mount in application_mounts.of_placeholders(service)):
+        if not (source.startswith("~/") and self._is_home_data(source, path)):
             return "", []
         volume = self._volume(source)
         reason = f"No server has {source}, so {mount.target} is a volume."

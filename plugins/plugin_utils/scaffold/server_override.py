@@ -15,17 +15,15 @@ from ...module_utils.dialect.site_variable import DOMAIN, site_variables
 from ...module_utils.model.findings import Finding
 from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.route_labels import rules_of
-from ...module_utils.stackfile.routes import full_name
 from ...module_utils.stackfile.schema import as_list, networks_of, pairs
-from ..applications import debuggers
-from ..applications import development as application_development
+from ..applications import debuggers, development
 from ..applications import mounts as application_mounts
 from ..applications.addresses import SITE, addresses_in
 from ..applications.kinds import is_database
 from ..applications.lint import behind
 from ..applications.model import Application, Service, Target
 from ..applications.override_lists import OTHERS_STAY
-from ..applications.proxies import COMPANIONS, labelled_port, proxies_of
+from ..applications.proxies import COMPANIONS, proxies_of
 from .server_mounts import MountPlan, Mounts, owner_job, user_of
 
 HEADING = f"""\
@@ -88,12 +86,10 @@ def plan(application: Application, definition: Definition, root: Path) -> Overri
             continue
         planner.set_mounts(service, mounts.services[service.name], root)
         planner.set_dependencies(service)
-        planner.run_for_production(service)
+        planner.turn_debuggers_off(service)
         planner.set_addresses(service)
         if not definition.public_ports.get(service.name):
             planner.trust_edge(service)
-            planner.trust_edge_in_traefik(service)
-    planner.own_networks()
     planner.name_networks()
     planner.result.findings += application_mounts.empty_images(application)
     return Override(planner.result.changes, list(dict.fromkeys(planner.result.findings)))
@@ -101,17 +97,16 @@ def plan(application: Application, definition: Definition, root: Path) -> Overri
 
 class _Planner:
     def __init__(self, application: Application, definition: Definition) -> None:
-        proxies = proxies_of(application)
-        self.application, self.proxies = application, proxies
-        self.targets = [Target(route["service"], int(route["port"])) for route in definition.routes]
-        self.target = self.targets[0]
+        self.application, site = application, definition.routes[0]
+        self.target = Target(site["service"], int(site["port"]))
         self.domain, self.result = site_variables(definition)[DOMAIN], Override()
         self.jobs: dict[str, str] = {}  # the job that each service waits for
-        self.front = behind(application, proxies, [target.service for target in self.targets])
+        routed = [route["service"] for route in definition.routes]
+        self.front = behind(application, routed)
         self.replaced = [
             name
-            for name, proxy in proxies.items()
-            if name not in self.front and (only := proxy.only_target) and only.service in self.front
+            for name, proxy in proxies_of(application).items()
+            if name not in routed and (only := proxy.only_target) and only.service in routed
             if name not in definition.public_ports
         ]
         self.addresses = list(addresses_in(application, definition, self.replaced))
@@ -164,41 +159,14 @@ class _Planner:
             application, service, entries, root
         )
 
-    def run_for_production(self, service: Service) -> None:
-        """Return to the Dockerfile's command and settings, where they are those for production."""
-        application, ports = self.application, self._site_ports(service)
-        own = (application_development.with_own_command(application, service, one) for one in ports)
-        if plain := next(filter(None, own), None):
-            reason = "The image's own command replaces the development server."
-            self._change(service, ["command"], [], reason)
-        # A development server may need the packages that a build for production lacks.
-        if not application_development.development_server(application, plain or service):
-            for name, is_argument, value in application_development.production_defaults(service):
-                keys = ["build", "args"] if is_argument else ["environment"]
-                subject = f"The build argument {name}" if is_argument else name
-                reason = f"{subject} was for development, and is now {value}, as in the Dockerfile."
-                self._change(service, [*keys, name], value, reason)
-        switched_on = debuggers.variables(service)
-        for name, off in switched_on.items() if service.name in self.front else ():
-            path = ("services", service.name, "environment", name)
-            if not any(change.path == path for change in self.result.changes):
-                reason = f"{name} is now {off}, because debug pages show secrets to any client."
-                self._change(service, ["environment", name], off, reason)
-
-    def _site_ports(self, service: Service) -> set[int]:
-        """Return the ports of a service that the edge or the site's proxies reach."""
-        proxies = (self.proxies[name] for name in self.front & self.proxies.keys())
-        targets = (*self.targets, *(target for proxy in proxies for target in proxy.upstreams))
-        return {target.port for target in targets if target.service == service.name}
+    def turn_debuggers_off(self, service: Service) -> None:
+        for name, off in debuggers.variables(service).items() if service.name in self.front else ():
+            reason = f"{name} is now {off}, because debug pages show secrets to any client."
+            self._change(service, ["environment", name], off, reason)
 
     def set_addresses(self, service: Service) -> None:
-        proxy = self.proxies.get(service.name) if service.name in self.front else None
-        variable = proxy.site_variable if proxy else ""
-        if proxy and proxy.tls and variable:
-            reason = f"{variable} makes Caddy serve plain HTTP, because the edge ends TLS."
-            self._change(service, ["environment", variable], ":80", reason)
         for address in self.addresses:
-            if address.service is service and address.is_certain and address.name != variable:
+            if address.service is service and address.is_certain:
                 keys = ["build", "args"] if address.is_argument else ["environment"]
                 reason = f"{address.name} is now {address.shown(self.domain)}"
                 self._change(service, [*keys, address.name], self._with_site(address.value), reason)
@@ -219,53 +187,19 @@ class _Planner:
             for one in ("requirements.txt", "pyproject.toml")
             if service.context
         ]
-        commands = application_development.commands_of(self.application, service)
+        commands = development.commands_of(self.application, service)
         texts = " ".join([*(line for _place, line in commands), *map(self.application.text, files)])
         is_python = re.search(r"gunicorn|uvicorn|fastapi run", texts)
         if is_python and service.name in self.front and name not in service.environment:
             reason = f"{name} lets Gunicorn and Uvicorn trust the edge's X-Forwarded-Proto."
             self._change(service, ["environment", name], "*", reason)
 
-    def trust_edge_in_traefik(self, service: Service) -> None:
-        """Let a routed Traefik pass X-Forwarded-Proto on, if its options configure it."""
-        address = rf"(?i)(--entrypoints\.[\w-]+)\.address[= ]:{self.target.port}(?!\d)"
-        entry = re.search(address, service.command)
-        # Traefik ignores its options if it has a file.
-        has_file = any(re.search(r"traefik(?:\.\w+)?/?$", one.target) for one in service.mounts)
-        is_routed = service.program == "traefik" and service.name == self.target.service
-        command = service.body.get("command")
-        if is_routed and entry and command and not has_file and self.proxies[service.name].scheme:
-            words = [self.application.as_written(service, word) for word in as_list(command)]
-            words.append(f"{entry[1]}.forwardedheaders.trustedips=10.0.0.0/8")
-            reason = "Its command has forwardedheaders now, to trust the edge's X-Forwarded-Proto."
-            value = " ".join(words) if isinstance(command, str) else words
-            self._change(service, ["command"], value, reason)
-
     def name_networks(self) -> None:
         """Replace the characters that Compose takes in a network's name, and Swarm does not."""
         for key, body in self.application.document["networks"].items():
             name = str(body.get("name") or key)
             plain = "-".join(re.findall(r"[a-zA-Z0-9]+(?:[_-]+[a-zA-Z0-9]+)*", name))
-            is_replaced = any(one.path == ("networks", key) for one in self.result.changes)
-            if plain != name and not (body.get("external") or is_replaced):
+            if plain != name and not body.get("external"):
                 value = plain if body.get("name") else f"${{COMPOSE_PROJECT_NAME}}_{plain}"
                 reason = f"Swarm rejects the name {name}, so the network is called {plain}."
                 self.result.changes.append(Change(("networks", key, "name"), value, reason))
-
-    def own_networks(self) -> None:
-        """Replace the external network of another proxy. A new server has no external network."""
-        services = [
-            one for one in self.application.services.values() if one.name not in self.left_out
-        ]
-        for key, body in self.application.document["networks"].items():
-            users = [
-                service
-                for service in services
-                if key in (networks_of(service.body.get("networks")) or ["default"])
-            ]
-            if not (users and body.get("external")) or full_name(key, body) in ("edge", "host"):
-                continue
-            is_labelled = any(rules_of(one.labels) or labelled_port(one) for one in users)
-            if is_labelled or re.search("proxy|traefik|caddy|nginx", full_name(key, body)):
-                reason = "The edge replaces the proxy of this network, so the stack creates it."
-                self.result.changes.append(Change(("networks", key), {}, reason, replaces=True))

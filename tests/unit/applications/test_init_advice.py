@@ -10,7 +10,6 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
     lint as application_lint,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import compose_project
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import env_text
 from tests.unit.applications.test_init_for_servers import DB, WEB, Site, compose
 from tests.unit.applications.test_init_keeps_data import CASES, IMAGE
@@ -138,7 +137,7 @@ def test_an_address_is_rewritten_in_variables(tmp_path):
 def test_admin_tools_are_not_routed_and_their_ports_are_closed(tmp_path, case):
     site = Site(tmp_path, CASES / case)
     assert (site.target, site.warnings()) == ("web:8000", [])
-    assert compose_project.state(tmp_path, "blog") == ["Public ports: 80 and 443 (the edge)."]
+    assert site.public_ports() == []
 
 
 @pytest.mark.parametrize("port", ["81:81", "2222:22"])
@@ -146,7 +145,7 @@ def test_another_images_port_is_closed(tmp_path, port):
     other = {"image": "maker/panel", "ports": [port]}
     site = Site(tmp_path, {"compose.yml": compose(web=WEB, other=other)})
     assert (site.target, site.warnings()) == ("web:8000", [])
-    assert compose_project.state(tmp_path, "blog") == ["Public ports: 80 and 443 (the edge)."]
+    assert site.public_ports() == []
 
 
 def test_web_is_routed_when_another_service_shares_its_build(tmp_path):

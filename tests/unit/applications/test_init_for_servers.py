@@ -10,6 +10,11 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import build_contexts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import private_ports
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.completion import (
+    completed,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.routes import labels_of
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
     files as application_files,
 )
@@ -65,6 +70,13 @@ class Site:
 
     def services(self, **route):
         return self.stack(**route).document["services"]
+
+    def public_ports(self):
+        """Return the ports that a first release publishes."""
+        stack, definition = self.stack(), self.definition()
+        document = completed(stack.document, {}, {}, {}, {}, labels_of("", definition.routes))
+        ports = private_ports.find(private_ports.declaring(document, definition.public_ports), {})
+        return [entry.port.published for entry in ports if not entry.reason]
 
     def by_compose(self):
         options = [word for name in self.files for word in ("-f", name)]
@@ -128,7 +140,7 @@ def test_the_file_for_production_is_chosen(tmp_path, files, expected):
     assert found == [[tmp_path / name for name in names.split()] for names in expected]
 
 
-def test_ambiguous_compose_files_get_a_prompt_or_a_list_of_commands(tmp_path, monkeypatch):
+def test_ambiguous_compose_files_get_a_prompt_or_a_list_of_options(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     files = {"compose.yml": BOTH, "compose.prod.yml": compose(web=WEB)}
     with pytest.raises(ValueError, match="ambiguous") as rejected:
@@ -205,9 +217,7 @@ def test_without_the_override_the_lint_reports_each_localhost_line(tmp_path):
         ("dev-file", {}, "web:8000", {"web": [8000]}),
         ("ambiguous-web", {}, "web:3000", {"web": [3000], "worker": [3030]}),
         ("admin-ui-public", {}, "web:8000", {"web": [8000], "adminer": [8080]}),
-        ("own-tls", {}, "app:8000", {"app": []}),
-        ("own-tls", {"service": "proxy"}, "proxy:80", {"proxy": [80, 443], "app": []}),
-        ("edge-port-unrouted", {"service": "app"}, "app:8000", {"app": []}),
+        ("own-tls", {}, "proxy:80", {"proxy": [80, 443], "app": []}),
         ("proxy-scheme", {}, "front:80", {"front": [80], "app": []}),
     ],
 )
@@ -261,44 +271,24 @@ def test_a_development_server_is_found_in_scripts_behind_a_proxy(tmp_path):
     assert site.warnings(allow=["192.0.2.0/24"]) == []
 
 
+def test_init_says_that_the_hosts_network_opens_every_port(tmp_path):
+    files = {"compose.yml": compose(web=WEB, game={"image": "a", "network_mode": "host"})}
+    assert "Every port of game is public" in " ".join(plan(tmp_path, files).lines)
+
+
 def test_a_console_stays_closed_without_the_override_file(tmp_path):
     site = Site(tmp_path, "admin-ui-public")
     assert site.warnings() == []
     (tmp_path / OVERRIDE).write_text("services: {}")
-    assert compose_project.state(tmp_path, "blog") == ["Public ports: 80 and 443 (the edge)."]
+    assert site.public_ports() == []
 
 
-NGINX = """
-upstream back { server app:8000; }
-server { listen 80; location /.well-known/acme-challenge/ { root /acme; }
-  location / { return 301 https://$host$request_uri; } }
-server { listen 443 ssl; ssl_certificate /a.pem;  # root /srv;
-  location / { proxy_pass http://back; proxy_set_header Host $host; } %s }
-"""
-PROXIES = {
-    "nginx": ("nginx", NGINX % "", False),
-    "files": ("nginx", NGINX % "location /static/ { alias /srv/; }", True),
-    "login": ("nginx", NGINX % "auth_basic on;", True),
-    "client certificates": ("nginx", NGINX % "ssl_verify_client on;", True),
-    "two services": ("nginx", NGINX % "location / { proxy_pass http://api:81; }", True),
-    "caddy without braces": ("caddy", "a.test\nencode gzip\nreverse_proxy app:8000\n", False),
-    "caddy with a path": ("caddy", "a.test {\n reverse_proxy /a/* app:8000\n}", True),
-    "caddy with files": ("caddy", "a.test {\n file_server\n reverse_proxy app:8000\n}", True),
-}
-
-
-@pytest.mark.parametrize(("image", "text", "is_kept"), PROXIES.values(), ids=PROXIES)
-def test_a_proxy_is_left_out_only_if_it_does_nothing_but_tls(tmp_path, image, text, is_kept):
-    name = "Caddyfile" if image == "caddy" else "site.conf"
-    services = compose(
-        proxy={"image": image, "ports": ["80:80", "443:443"], "volumes": [f"./{name}:/etc/{name}"]},
-        app={"image": "app"},
-        api={"image": "api", "depends_on": ["proxy", "app"]},
-        certbot={"image": "certbot/certbot"},
-    )
-    site = Site(tmp_path, {"compose.yml": services, name: text})
-    assert site.target == ("proxy:80" if is_kept else "app:8000")
-    assert set(site.services()) == {"app", "api", *(["proxy", "certbot"] if is_kept else [])}
+def test_a_debugger_behind_a_proxy_is_turned_off_whatever_its_settings_say(tmp_path):
+    proxy = {"image": "nginx", "ports": ["80:80", "443:443"]}
+    app = {"image": "app", "environment": {"FLASK_DEBUG": "1"}}
+    site = Site(tmp_path, {"compose.yml": compose(proxy=proxy, app=app)})
+    assert (site.target, site.public_ports()) == ("proxy:80", [])
+    assert site.services()["app"]["environment"] == {"FLASK_DEBUG": "0"}
 
 
 @needs_compose
@@ -310,14 +300,12 @@ def test_traefik_is_left_out_unless_it_guards_the_service(tmp_path, middleware, 
         "traefik.http.services.a.loadbalancer.server.port": "81",
     }
     services = {
-        "proxy": {"image": "traefik:3", "ports": ["80:80", "443:443"], "networks": ["outer"]},
-        "app": {"image": "app", "labels": labels, "networks": ["outer"]},
+        "proxy": {"image": "traefik:3", "ports": ["80:80", "443:443"]},
+        "app": {"image": "app", "labels": labels},
     }
-    document = {"services": services, "networks": {"outer": {"external": True}}}
-    site = Site(tmp_path, {"compose.yml": json.dumps(document)})
+    site = Site(tmp_path, {"compose.yml": compose(**services)})
     theirs = site.by_compose()
     assert site.target == target
-    assert not theirs["networks"]["outer"].get("external")
     assert ("`blog.test`" in str(theirs["services"]["app"])) == (middleware == "auth")
 
 
@@ -434,13 +422,13 @@ def test_init_advises_apply_only_after_the_lint_has_passed(tmp_path):
     expose = "--expose=other:8443=public,other:22=public"
     output = run(tmp_path, *COMMAND, *INIT, expose, code=2, **CLONE)
     assert "[port-taken]" in output
+    assert "The port other:22 is public." in output
     assert "monsterstack apply" not in output
 
     with (tmp_path / OVERRIDE).open("a") as override:
         override.write('  other: {ports: !override ["2022:22"]}\n')
     edited = (tmp_path / OVERRIDE).read_text()
     output = run(tmp_path, *COMMAND, *INIT, **CLONE)
-    assert "(the edge), 2022 (other)." in output
     assert output.index("APP_PIN") < output.index("monsterstack apply")
     assert (tmp_path / OVERRIDE).read_text() == edited
 

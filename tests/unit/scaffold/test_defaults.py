@@ -20,8 +20,8 @@ def test_init_writes_three_keys_and_recognises_its_project(tmp_path):
 
 
 def test_only_the_edge_of_a_new_project_is_public(tmp_path):
-    Site(tmp_path, "second-port-stays-public", service="web")
-    assert compose_project.state(tmp_path, "blog") == ["Public ports: 80 and 443 (the edge)."]
+    site = Site(tmp_path, "second-port-stays-public", service="web")
+    assert site.public_ports() == []
 
 
 def test_a_login_in_unread_labels_is_an_error_without_any_lint_setting(tmp_path):

@@ -3,13 +3,11 @@
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import compose_project
 from tests.unit.applications.test_init_for_servers import OVERRIDE, WEB, Site, compose
 from tests.unit.dialect.test_compose_cases import command
 from tests.unit.scaffold.test_compose_project import plan
 
 CASE, SITE = "api-address-rewritten", "pages:80=site"
-EDGE = "Public ports: 80 and 443 (the edge)"
 
 
 def backend(site):
@@ -18,11 +16,11 @@ def backend(site):
 
 # Each row has the API's answer, its address, its route's own keys, and the further public ports.
 ANSWERS = [
-    ("/api", "https://new.test/api/v1", {"path": "/api", "strip_path": "true"}, ""),
-    ("/v1/", "https://new.test/v1", {"path": "/v1"}, ""),
-    ("api.", "https://api.new.test/v1", {"host": "api.blog.test"}, ""),
-    ("API.blog.test", "https://api.new.test/v1", {"host": "api.blog.test"}, ""),
-    ("public", "http://new.test:7000/v1", None, ", 7000 (orders)"),
+    ("/api", "https://new.test/api/v1", {"path": "/api", "strip_path": "true"}, []),
+    ("/v1/", "https://new.test/v1", {"path": "/v1"}, []),
+    ("api.", "https://api.new.test/v1", {"host": "api.blog.test"}, []),
+    ("API.blog.test", "https://api.new.test/v1", {"host": "api.blog.test"}, []),
+    ("public", "http://new.test:7000/v1", None, [7000]),
 ]
 
 
@@ -36,7 +34,7 @@ def test_the_apis_address_follows_the_answer(tmp_path, is_typed, answer, address
     route = {"host": "blog.test", "service": "orders", "port": "7000"}
     assert site.definition().routes[1:] == ([route | keys] if keys else [])
     assert (site.target, backend(site), site.warnings()) == ("pages:80", address, [])
-    assert compose_project.state(tmp_path, "blog") == [f"{EDGE}{public}."]
+    assert site.public_ports() == public
 
 
 def test_without_an_answer_the_api_is_closed_and_its_address_is_reported(tmp_path):
@@ -44,7 +42,7 @@ def test_without_an_answer_the_api_is_closed_and_its_address_is_reported(tmp_pat
     (finding,) = site.of_rule("route-address")
     assert backend(site) == "http://localhost:7000/v1"
     assert "give orders a route" in finding.remedy
-    assert compose_project.state(tmp_path, "blog") == [f"{EDGE}."]
+    assert site.public_ports() == []
 
 
 def test_an_api_on_a_subdomain_allows_its_own_host_and_the_clients_origin(tmp_path):
@@ -59,14 +57,14 @@ def test_an_api_on_a_subdomain_allows_its_own_host_and_the_clients_origin(tmp_pa
 def test_each_port_gets_one_question_and_enter_opens_only_the_site(tmp_path):
     ports = ["53:53", "53:53/udp", "7000-7010:7000-7010/udp", "127.0.0.1:5432:5432"]
     files, questions = {"compose.yml": compose(db={"image": "redis", "ports": ports}, web=WEB)}, []
-    Site(tmp_path, files, answer=lambda question: questions.append(question) or "")
+    site = Site(tmp_path, files, answer=lambda question: questions.append(question) or "")
     assert [(question.split()[1], question.split()[-1]) for question in questions] == [
         ("web:8000:", "[site]"),
         ("db:53:", "[closed]"),
         ("db:7000-7010:", "[closed]"),
         ("db:5432:", "[closed]"),
     ]
-    assert compose_project.state(tmp_path, "blog") == [f"{EDGE}."]
+    assert site.public_ports() == []
 
 
 def test_a_wrong_answer_is_explained_and_asked_again(tmp_path):

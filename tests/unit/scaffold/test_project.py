@@ -11,7 +11,11 @@ import pytest
 import yaml
 from packaging.requirements import Requirement
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import project
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import (
+    compose_project,
+    example,
+    project,
+)
 from tests.unit.playing import PROJECT
 
 
@@ -36,6 +40,12 @@ def playbook(folder, name, *words, **more):
     return run(folder, "ansible-playbook", f"monsterstack.swarm.{name}", *words, **more)
 
 
+def write_example(folder, stack, url):
+    plan = compose_project.with_pipeline(example.plan(folder, stack), folder, stack, url)
+    for name, file in plan.files.items():
+        project.create(folder / name, file)
+
+
 def contents(folder):
     return {
         file.relative_to(folder).as_posix(): file.read_bytes()
@@ -56,7 +66,7 @@ def test_init_and_export_credentials_give_a_project_that_ci_can_run(tmp_path):
     run(home, "ansible-galaxy", "collection", "install", "--no-deps", "-r", "requirements.yml")
 
     # From here on the installed copy runs. It restores only what is missing.
-    (archive,) = (home / "vendor").iterdir()
+    (archive,) = (home / "ci/vendor").iterdir()
     with tarfile.open(archive) as built:
         names = set(built.getnames())
     assert [name for name in names if name.endswith((".github", "weekly.yml"))] == [
@@ -64,13 +74,19 @@ def test_init_and_export_credentials_give_a_project_that_ci_can_run(tmp_path):
     ]
     archive.unlink()
     (home / "app/server.py").write_text("mine")
-    before = contents(home)
+    before = {name: text for name, text in contents(home).items() if "artifacts/" not in name}
     playbook(home, "init", "-e", "dir=.")
-    assert contents(home) == {**before, f"vendor/{archive.name}": archive.read_bytes()}
+    after = {name: text for name, text in contents(home).items() if "artifacts/" not in name}
+    assert after == {**before, f"ci/vendor/{archive.name}": archive.read_bytes()}
     with tarfile.open(archive) as packed:
         assert set(packed.getnames()) == names
 
-    (home / "credentials").mkdir()
+    lookup = "lookup('monsterstack.swarm.credential', 'session_key', folder=credentials_folder)"
+    with (home / "stacks/my-caf/definition.yml").open("a") as definition:
+        definition.write(f'  secrets:\n    session_key: "{{{{ {lookup} }}}}"\n')
+    with (home / "compose.yml").open("a") as compose:
+        compose.write("    secrets: [session_key]\nsecrets: {session_key: {external: true}}\n")
+    (home / "credentials").mkdir(exist_ok=True)
     values = {"secret_key": "0123", "my-caf.session_key": "a{{ b }}", "edge.peers": "c"}
     for name, value in values.items():
         (home / "credentials" / name).write_text(f"{value}\n")
@@ -110,22 +126,40 @@ def test_the_stack_is_named_after_the_directory(tmp_path, folder, expected):
 
 
 def test_a_renamed_clone_keeps_its_stack_and_gets_no_new_password(tmp_path):
-    for name, file in project.files(tmp_path, "blog", "git@example.com:a/b.git,v1").items():
-        project.create(tmp_path / name, file)
+    write_example(tmp_path, "blog", "git@example.com:a/b.git,v1")
     assert project.stack_name(tmp_path, None) == "blog"
-    assert project.PASSWORD not in project.files(tmp_path, "blog", None)
-    assert not [name for name in project.files(tmp_path, "blog", None) if "vendor" in name]
+    assert project.PASSWORD not in example.plan(tmp_path, "blog").files
+    assert not [name for name in project.pipeline(tmp_path, "blog", None) if "vendor" in name]
     assert yaml.safe_load((tmp_path / "requirements.yml").read_text()) == {
         "collections": [{"name": "git@example.com:a/b.git,v1", "type": "git"}]
     }
     assert not [name for name, text in contents(tmp_path).items() if b"shop" in text]
 
 
+@pytest.mark.parametrize(
+    ("present", "expected"),
+    [("notes.txt", True), ("compose.yml", False), ("stacks/shop/docker-stack.yml", False)],
+)
+def test_only_a_folder_without_an_application_gets_the_example(tmp_path, present, expected):
+    project.create(tmp_path / present, project.File(b"services: {}".strip))
+    assert example.is_wanted(tmp_path, "shop") is expected
+
+
+def test_a_project_with_a_stack_file_gets_only_its_pipelines_files_back(tmp_path):
+    for name in ("ci/playbook", "stacks/shop/docker-stack.yml"):
+        project.create(tmp_path / name, project.File(b"stack=shop".strip))
+    clone = {"ANSIBLE_COLLECTIONS_PATH": str(PROJECT / "collections")}
+    playbook(tmp_path, "init", "-e", "dir=. collection_url=https://example.com/a.git", **clone)
+    names = contents(tmp_path).keys()
+    assert {"requirements.txt", "constraints.txt"} <= names
+    assert names.isdisjoint({"compose.yml", "ci/requirements.txt"})
+
+
 def test_bad_input_is_rejected(tmp_path):
     with pytest.raises(ValueError, match="cannot be named edge"):
         project.stack_name(tmp_path, "edge")
     with pytest.raises(ValueError, match="has a password"):
-        project.files(tmp_path, "shop", "https://me:token@example.com/a.git")
+        project.pipeline(tmp_path, "shop", "https://me:token@example.com/a.git")
 
 
 def test_a_project_pins_the_versions_that_are_tested():
@@ -135,7 +169,7 @@ def test_a_project_pins_the_versions_that_are_tested():
 
 
 def test_every_package_that_a_runner_installs_has_one_version(tmp_path):
-    text = project.files(tmp_path, "shop", None)["constraints.txt"].content().decode()
+    text = project.pipeline(tmp_path, "shop", None)["constraints.txt"].content().decode()
     pins = [Requirement(line) for line in text.splitlines()[1:]]
     pins += map(Requirement, (project.EXAMPLE / "requirements.txt").read_text().splitlines()[1:])
     exact = {pin.name for pin in pins if str(pin.specifier).startswith("==")}
@@ -158,8 +192,7 @@ def test_the_github_and_gitlab_pipelines_run_the_same_commands():
 
 @pytest.mark.waits
 def test_a_merge_request_is_linted_without_any_secret(tmp_path):
-    for name, file in project.files(tmp_path, "shop", "https://example.com/swarm.git").items():
-        project.create(tmp_path / name, file)
+    write_example(tmp_path, "shop", "https://example.com/swarm.git")
     (tmp_path / ".vault-password").unlink()
     variables = tmp_path / "inventory/group_vars/all"
     for name in ("00-credentials.yml", "vault.yml"):
@@ -170,8 +203,8 @@ def test_a_merge_request_is_linted_without_any_secret(tmp_path):
         "shop_env:\n  KEY: !vault |\n    $ANSIBLE_VAULT;1.1;AES256\n    3132\n    3334\n"
         "  TOKEN: '{{ vault_token }}'\nnotifications: [slack: '{{ vault_slack }}']\n"
     )
-    stack = tmp_path / "stacks/shop/docker-stack.yml"
-    text = stack.read_text().replace("VERSION: ${TAG:-1.0}", "VERSION: ${KEY:?}${TOKEN:?}")
+    stack = tmp_path / "compose.yml"
+    text = stack.read_text().replace("VERSION: ${RELEASE_TAG:-dev}", "VERSION: ${KEY:?}${TOKEN:?}")
     stack.write_text(text)
     clone = {"ANSIBLE_COLLECTIONS_PATH": str(PROJECT / "collections")}
     run(tmp_path, "ci/lint", "-e", "render=rendered.yml render_secrets=true", **clone)

@@ -1,14 +1,15 @@
 ---
 services:
   web:
-    image: shop/web:${TAG:-1.0}
+    image: shop/web:${RELEASE_TAG:-dev}
+    pull_policy: build
     build:
-      context: ../../app
+      context: app
       args:
         PYTHON_IMAGE: ${PYTHON_IMAGE:-docker.io/library/python:3.13-slim}
     environment:
-      VERSION: ${TAG:-1.0}
-    secrets: [session_key]
+      VERSION: ${RELEASE_TAG:-dev}
+    ports: ["8000:8000"]
     read_only: true
     cap_drop: [ALL]
     ulimits:
@@ -27,7 +28,3 @@ services:
       restart_policy: {condition: any, delay: 2s}
       resources:
         limits: {memory: 128M}
-
-secrets:
-  session_key:
-    external: true  # definition.yml generates it
