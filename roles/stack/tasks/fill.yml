@@ -39,8 +39,6 @@
   register: stack_filled
 
 - name: Fill | Restore the volumes
-  vars:
-    __stack_loading: "{{ stack_filled.hosts | list if stack_filled.dumps else [] }}"
   block:
     - name: Fill | Pull the images that load the dumps
       monsterstack.swarm._recovery_data:
@@ -48,7 +46,7 @@
         volumes: "{{ stack_filled.dumps }}"
         loaders: "{{ __stack_mounts.loaders }}"
         logins: "{{ stack_fill.logins | default([]) }}"
-      loop: "{{ __stack_loading }}"
+      loop: "{{ stack_filled.hosts | list if stack_filled.dumps else [] }}"
       loop_control: *each_host
       delegate_to: "{{ __stack_node }}"
 
@@ -68,10 +66,11 @@
       loop_control: *each_host
       delegate_to: "{{ __stack_node }}"
   always:
+    # An interrupted run may have left some for a volume that is restored by now.
     - name: Fill | Remove the containers that named the images
       monsterstack.swarm._recovery_data:
         state: cleaned
-        volumes: "{{ stack_filled.dumps }}"
-      loop: "{{ __stack_loading }}"
+        volumes: "{{ __stack_mounts.volumes | selectattr('has_dump') | list }}"
+      loop: "{{ stack_fill.hosts if __stack_mounts.loaders else [] }}"
       loop_control: *each_host
       delegate_to: "{{ __stack_node }}"
