@@ -56,6 +56,8 @@ from .writers import check_writers
 
 # The keys of `lint` in definition.yml, which are options of the module too.
 WISHES = ("strict", "errors", "ignore")
+# These former rules get no suggestion, because ignoring a similar name could turn a guard off.
+_DELETED = ("route-tls", "route-scheme", "database-tables", "network-external", "secret-empty")
 # The options of the module stack_lint and its action, apart from the engine's address.
 SPEC: dict[str, Any] = {
     "stack": {"type": "str", "required": True},
@@ -241,7 +243,8 @@ def _unknown_rules(wishes: Mapping[str, Any]) -> Iterator[Finding]:
     for key, rule in (("ignore", "ignore-unused"), ("errors", "definition-unknown")):
         for name in map(str, wishes.get(key) or ()):
             if name not in RULES:
-                remedy = did_you_mean(name, RULES) or "Take the entry out."
+                suggestion = "" if name in _DELETED else did_you_mean(name, RULES)
+                remedy = suggestion or "Take the entry out."
                 where = f"lint.{key}.{name}"
                 yield Finding(RULES[rule].level, where, "no rule has this name", remedy, rule)
 

@@ -57,10 +57,6 @@ def to_set(application: Application, service: Service, name: str, value: str = "
     return f"run `{COMMAND} {shlex.join(words)}`"
 
 
-def as_sentence(clause: str) -> str:
-    return f"{clause[0].upper()}{clause[1:]}."
-
-
 def for_stack(findings: Iterable[Finding], stack: str) -> list[Finding]:
     """Return the findings with commands that name the stack."""
     named = f"`{COMMAND} {env_options(stack)} "

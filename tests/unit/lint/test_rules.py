@@ -858,3 +858,9 @@ def test_replicas_on_separate_nodes_get_a_remedy_that_they_can_follow():
     (remedy,) = remedies(replicas=2, placement={"max_replicas_per_node": 1})
     assert "mode: global" in remedy
     assert remedies(mode="global", **on("!m1")) == []
+
+
+@pytest.mark.parametrize("rule", ["route-tls", "database-tables", "secret-empty"])
+def test_ignoring_a_deleted_rule_is_a_notice_that_suggests_no_other_rule(rule):
+    (finding,) = judge([], {"ignore": {rule: "a demo"}, "strict": True})
+    assert (finding.level, finding.remedy) == ("notice", "Take the entry out.")
