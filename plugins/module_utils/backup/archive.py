@@ -210,32 +210,13 @@ def seal(
     """
     # The recipients' secret keys may be elsewhere, so verify with a key that is never saved.
     throw_away = age.make_identity()
-    return write(
-        path,
-        folder,
-        names,
-        manifest,
-        lambda raw: age.Writer(raw, [*to, throw_away.to_public()]),
-        lambda raw: age.Reader(raw, [throw_away]),
-    )
-
-
-def write(
-    path: Path,
-    folder: Path,
-    names: Iterable[str],
-    manifest: Mapping[str, Any],
-    encrypt: Callable[[IO[bytes]], io.RawIOBase],
-    opener: Opener,
-) -> dict[str, Any]:
-    """Do the work of `seal` in any format: `encrypt` writes what `opener` reads."""
     files = _digests(folder, names)
     head = json.dumps({"manifest": manifest, "files": files}).encode()
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
     part = path.with_name(path.name + ".part")
     with open(part, "wb", opener=private) as raw:
         with (
-            encrypt(raw) as writer,
+            age.Writer(raw, [*to, throw_away.to_public()]) as writer,
             # Store a link's target, because the link would be broken on another machine.
             tarfile.open(fileobj=writer, mode="w|gz", dereference=True) as tar,
         ):
@@ -246,9 +227,9 @@ def write(
                 tar.add(folder / name, arcname=name, recursive=False)
         raw.flush()
         os.fsync(raw.fileno())
-    found = read(part, opener, None)
+    content = read(part, lambda raw: age.Reader(raw, [throw_away]), None)
     part.rename(path)
-    return found
+    return content
 
 
 def read(

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The format before age: restore.yml reads it, and only tests still write it.
+"""Read archives in the format before age.
 
 The first line says what it is, 16 random bytes follow, then AES-256-GCM pieces of 1 MiB. Each has
 its number and whether it is the last one in its nonce, as in the STREAM construction (Hoang,
@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import hashlib
 import io
-import os
 from typing import IO, Any
 
 from .age import SealedError
@@ -37,37 +36,6 @@ def _cipher(key: str, salt: bytes) -> Any:
 
 def _nonce(number: int, last: bool) -> bytes:
     return number.to_bytes(11, "big") + bytes([last])
-
-
-class Writer(io.RawIOBase):
-    """Seals what is written to it; only `close` makes the file complete."""
-
-    def __init__(self, target: IO[bytes], key: str) -> None:
-        super().__init__()
-        salt = os.urandom(SALT)
-        self._target, self._cipher = target, _cipher(key, salt)
-        self._waiting, self._number = bytearray(), 0
-        target.write(MAGIC + salt)
-
-    def writable(self) -> bool:
-        return True
-
-    def write(self, data: Any) -> int:
-        self._waiting += data
-        # The nonce marks the last piece, so hold a full piece back until more data follows.
-        while len(self._waiting) > PIECE:
-            self._put(bytes(self._waiting[:PIECE]), last=False)
-            del self._waiting[:PIECE]
-        return len(data)
-
-    def _put(self, data: bytes, last: bool) -> None:
-        self._target.write(self._cipher.encrypt(_nonce(self._number, last), data, MAGIC))
-        self._number += 1
-
-    def close(self) -> None:
-        if not self.closed:
-            self._put(bytes(self._waiting), last=True)
-        super().close()
 
 
 class Reader(io.RawIOBase):

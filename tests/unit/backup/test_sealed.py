@@ -16,18 +16,22 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.sealed i
     SALT,
     TAG,
     Reader,
-    Writer,
+    _cipher,
+    _nonce,
 )
 
 HEAD = len(MAGIC) + SALT
 
 
-def seal(data: bytes, key: str = "key", step: int = 300_000) -> bytes:
-    target = io.BytesIO()
-    with Writer(target, key) as writer:
-        for start in range(0, len(data), step):
-            writer.write(data[start : start + step])
-    return target.getvalue()
+def seal(data: bytes, key: str = "key") -> bytes:
+    """Write the format, for the sizes and the damage that its real specimen does not have."""
+    salt = os.urandom(SALT)
+    cipher = _cipher(key, salt)
+    pieces = [data[start : start + PIECE] for start in range(0, len(data) or 1, PIECE)]
+    result = MAGIC + salt
+    for number, piece in enumerate(pieces):
+        result += cipher.encrypt(_nonce(number, last=number == len(pieces) - 1), piece, MAGIC)
+    return result
 
 
 def unseal(data: bytes, key: str = "key") -> bytes:
@@ -38,13 +42,6 @@ def unseal(data: bytes, key: str = "key") -> bytes:
 def test_decryption_returns_the_original_data(size: int) -> None:
     data = os.urandom(size)
     assert unseal(seal(data)) == data
-
-
-def test_encryption_is_randomised_and_hides_the_plaintext() -> None:
-    data = b"hush " * 1000
-    one, two = seal(data), seal(data)
-    assert one != two
-    assert b"hush" not in one
 
 
 THREE = seal(os.urandom(2 * PIECE + 5))
@@ -83,14 +80,6 @@ def test_a_corrupted_archive_is_rejected(spoil: Callable[[bytes], bytes], why: s
 def test_a_wrong_key_is_rejected() -> None:
     with pytest.raises(SealedError, match="the key is another one"):
         unseal(THREE, "kex")
-
-
-def test_an_unfinished_file_does_not_open() -> None:
-    target = io.BytesIO()
-    writer = Writer(target, "key")
-    writer.write(b"x" * (PIECE + 1))
-    with pytest.raises(SealedError):
-        unseal(target.getvalue())
 
 
 def test_the_cryptography_library_is_installed() -> None:
