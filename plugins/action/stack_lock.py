@@ -18,7 +18,7 @@ from ansible.errors import AnsibleActionFail
 
 from ..module_utils.engine import envelope, lock
 from ..module_utils.records import history
-from ..module_utils.records.stored import read_records
+from ..module_utils.records.migration import read_migrated
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.output import printing
 from ..plugin_utils.release.run_locks import OwnedAction, RunLocks
@@ -33,7 +33,7 @@ def stack_state(stack: str, sealed: str, key: str) -> dict[str, Any]:
     """Return history.summary of the objects that the module has read."""
     configs, services, secrets = envelope.unseal(sealed, key)
     running = history.running_state(services, stack)
-    return history.summary(read_records(configs), running, secrets)
+    return history.summary(read_migrated(configs), running, secrets)
 
 
 class ActionModule(OwnedAction):

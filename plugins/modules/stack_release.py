@@ -170,7 +170,7 @@ current:
     - The newest release that converged, or null.
     - Keys are C(number), C(stack), C(tag), C(images), C(replicas), C(config_hashes),
       C(spec_hashes), C(when) (UTC), C(who), C(verdict), C(secrets) (names), C(compose_sha256) and
-      C(behind), the number of the release that a rollback leads to.
+      C(undo), the number of the release that a rollback leads to.
   returned: when O(state=read)
   type: dict
 last:

@@ -25,7 +25,8 @@ from ..model import stopped
 from ..model.api import Api
 from ..model.findings import Finding, warning
 from ..records import history
-from ..records.stored import IMAGE_LABEL, Record, current_record, read_records
+from ..records.migration import read_migrated
+from ..records.stored import IMAGE_LABEL, Record, current_record
 from ..release import deployable, spec_diff
 from ..stackfile import compose, mounts, relay
 from ..stackfile.compose_values import ComposeError
@@ -112,7 +113,7 @@ def look(engine: Engine, docker: str | None) -> list[Drift]:
     services = engine.get("/services")
     locks = lock.find_all(engine)
     busy = {one.stack for one in locks if one.end > time.time()}
-    records = [one for one in read_records(engine.get("/configs")) if one["stack"] not in busy]
+    records = [one for one in read_migrated(engine.get("/configs")) if one["stack"] not in busy]
     networks = {one["Id"]: one["Name"] for one in engine.get("/networks")}
     drifts = find(services, records, networks, functools.partial(_rehearsed, engine, docker))
     # Only a run that was killed leaves its lock to expire.
@@ -189,10 +190,7 @@ class _Release:
         )
         made = functools.partial(Drift, stack, release=good["number"], stopped=is_stopped)
         running = {short_name(stack, one["Spec"]["Name"]): one for one in services}
-        # Earlier versions also recorded the services that the release was about to remove.
-        released = set(good["images"]) & set(
-            (good.get("compose") or {}).get("services") or good["images"]
-        )
+        released = set(good["images"])
         for name in released - set(running):
             yield made(name, Kind.REMOVED)
         for name, service in running.items():

@@ -14,7 +14,8 @@ from ..model import placement
 from ..model.api import Api
 from ..model.references import parse_reference
 from ..records import history
-from ..records.stored import Record, current_record, read_records
+from ..records.migration import read_migrated
+from ..records.stored import Record, current_record
 
 
 def by_hostname(
@@ -48,7 +49,7 @@ def by_hostname(
 
 def read(engine: Engine, stack: str) -> dict[str, list[str]]:
     """Return `by_hostname` for a stack as it runs now. Raises EngineError."""
-    records = read_records(engine.get("/configs", filters=stack_filter(stack)))
+    records = read_migrated(engine.get("/configs", filters=stack_filter(stack)))
     tasks = engine.get("/tasks", filters=stack_filter(stack))
     return by_hostname(records, engine.get("/nodes"), tasks)
 

@@ -30,8 +30,9 @@ from ..model.findings import Finding
 from ..model.run_labels import labels_of
 from ..postgres import backups as postgres_backups
 from ..records import history
+from ..records.migration import read_migrated
 from ..records.store import look_at_releases
-from ..records.stored import Record, current_record, read_records
+from ..records.stored import Record, current_record
 from ..release import (
     changes,
     deployable,
@@ -113,7 +114,7 @@ class _StackView:
     def read(cls, engine: Engine, options: Options) -> _StackView:
         stack = options.stack
         configs = engine.get("/configs", filters=stack_filter(stack))
-        records = read_records(configs)
+        records = read_migrated(configs)
         snapshot = verdict.Snapshot.read(engine, stack_filter(stack))
         running = history.running_state(snapshot.services, stack)
         cluster = volumes.Cluster()

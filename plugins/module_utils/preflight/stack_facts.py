@@ -21,7 +21,7 @@ from ..model.api import Api
 from ..nodes import single_points
 from ..protections.stacks import read_protections
 from ..records import history
-from ..records.stored import read_records
+from ..records.migration import read_migrated
 from ..release import move_record
 from ..release.services import standing
 from ..rollout.ports import published
@@ -75,7 +75,7 @@ def _summarise_releases(
     engine: Engine, stack: str, secrets: Sequence[Api], nodes: Sequence[Api], tasks: Sequence[Api]
 ) -> dict[str, Any]:
     """Return a stack's release history and current state."""
-    records = read_records(engine.get("/configs", filters=records_filter(stack)))
+    records = read_migrated(engine.get("/configs", filters=records_filter(stack)))
     running = history.running_state(engine.get("/services", filters=stack_filter(stack)), stack)
     names = [secret["Spec"]["Name"] for secret in secrets]
     return {

@@ -18,14 +18,13 @@ from ..model.ignored import IGNORED
 from ..model.modes import mode_name
 from ..model.references import familiar, parse_reference
 from ..stackfile import compose, mounts
-from ..stackfile.compose_values import ComposeError
 from ..stackfile.schedule import is_cronjob
-from .stored import IMAGE_LABEL, Record, current_record
+from .stored import FORMAT, IMAGE_LABEL, Record, current_record
 
 # Records that differ only in these keys describe the same release.
 INCIDENTAL = (
     *("number", "when", "who", "commit", "compose", "undo", "retired"),
-    "given_sha256",
+    *("given_sha256", "format"),
 )
 ROUTE_FAULTS = "route_faults"
 SUMMARY = ("number", "tag", "when", "who", "verdict", "images", "replicas")
@@ -171,19 +170,6 @@ def configurations(document: Api) -> dict[str, tuple[Api, Api]]:
     return found
 
 
-def recorded_hashes(record: Record | None) -> dict[str, str]:
-    """Recompute a record's config_hashes; the stored ones may follow an older version's rules."""
-    if not record:
-        return {}
-    known: dict[str, str] = record["config_hashes"]
-    stored = record.get("compose")
-    try:
-        # A service without a stored hash gets none, so that it is deployed again.
-        return {n: h for n, h in config_hashes(stored).items() if n in known} if stored else known
-    except ComposeError:  # the record is of a file that Docker rejected
-        return known
-
-
 def same_image(wanted: str, running: str) -> bool:
     """Return whether two references match. The digest counts only if `wanted` has one."""
     want, have = parse_reference(wanted), parse_reference(running)
@@ -236,44 +222,24 @@ def recorded_configs(records: Iterable[Record]) -> set[str]:
     return {str(body["name"]) for body in bodies if body and body.get("name")}
 
 
-def _number(record: Record) -> int:
-    return int(record["number"])
-
-
-def undo_targets(records: Sequence[Record]) -> dict[int, int | None]:
-    """Return for each good release the number of the one that a rollback leads to, or None.
-
-    Records store the target as "undo". For records of earlier versions it is derived from their
-    content: a return to an earlier release's content counts as a rollback.
-    """
-    targets: dict[int, int | None] = {}
-    good = {r["number"]: r for r in sorted(records, key=_number) if r["verdict"] == "converged"}
-    last: Record | None = None
-    for number, record in good.items():
-        if "undo" in record:
-            targets[number] = record["undo"]
-        else:
-            same: Record | None = last
-            while same and _definition(same) != _definition(record):
-                same = good.get(targets[same["number"]] or 0)
-            targets[number] = targets[same["number"]] if same else last["number"] if last else None
-        last = record
-    return targets
-
-
 def _undo_target(record: Record, records: Sequence[Record], restores: int) -> int | None:
     """Return the "undo" of a new record. `restores` is the release that it rolls back to, or 0."""
-    targets, current = undo_targets(records), current_record(records)
+    targets: dict[int, int | None] = {
+        earlier["number"]: earlier["undo"]
+        for earlier in records
+        if earlier["verdict"] == "converged"
+    }
+    current = current_record(records)
     if restores in targets:
         return targets[restores]
     if current is None:
         return None
-    if record["verdict"] == "converged" and _definition(record) == _definition(current):
+    if record["verdict"] == "converged" and definition(record) == definition(current):
         return targets[current["number"]]
     return int(current["number"])
 
 
-def _definition(record: Record) -> tuple[Any, Any]:
+def definition(record: Record) -> tuple[Any, Any]:
     """Return all that a rollback restores: not replica counts, and not the values of secrets."""
     parts = configurations(record["compose"]) if record.get("compose") else {}
     return record["images"], {
@@ -285,7 +251,7 @@ def _definition(record: Record) -> tuple[Any, Any]:
 def previous_record(records: Sequence[Record]) -> Record | None:
     """Return what ran before the last release that changed more than replicas or secrets."""
     current = current_record(records)
-    number = undo_targets(records).get(current["number"]) if current else None
+    number = current["undo"] if current else None
     return next((record for record in records if record["number"] == number), None)
 
 
@@ -395,6 +361,7 @@ def make_record(
         **({"adopted": dict(adopted)} if adopted is not None else {}),
         # Only a stack whose files have the tag as a variable has this key.
         **({"tag_from": dict(tag_from)} if tag_from else {}),
+        "format": FORMAT,
         "number": number,
         "stack": stack,
         "tag": before.get("tag") if tag is None else tag,
@@ -432,18 +399,9 @@ def known_as(record: Record, records: Sequence[Record]) -> Record | None:
     current good one, which matches if a failed attempt in between left no trace."""
     keys = {*record, ROUTE_FAULTS}.difference(INCIDENTAL)
     for known in (records[0] if records else None, current_record(records)):
-        if known and all(record.get(key) == _plain(known).get(key) for key in keys):
+        if known and all(record.get(key) == known.get(key) for key in keys):
             return known
     return None
-
-
-def _plain(record: Record) -> Record:
-    """Return a record with this version's hashes; older ones included the file's `version`."""
-    stored = record.get("compose")
-    if not stored:
-        return record
-    plain = sha256(compose.without_version(stored))
-    return {**record, "config_hashes": recorded_hashes(record), "compose_sha256": plain}
 
 
 def to_prune(records: Sequence[Record], keep: int) -> list[int]:

@@ -13,6 +13,7 @@ from typing import Any
 from ..engine.client import Engine, EngineError, stack_filter
 from ..stackfile import objects
 from . import history
+from .migration import read_migrated
 from .stored import RELEASE_LABEL, Record, read_records, retired
 
 
@@ -24,7 +25,7 @@ def look_at_releases(
     configs = engine.get("/configs", filters=mine)
     ids = {config["Spec"]["Name"]: config["ID"] for config in configs}
     services = engine.get("/services", filters=mine)
-    return read_records(configs), ids, history.running_state(services, stack)
+    return read_migrated(configs), ids, history.running_state(services, stack)
 
 
 def config_name(stack: str, number: int) -> str:

@@ -14,6 +14,8 @@ from ..model.references import familiar, parse_reference
 
 Record = dict[str, Any]
 
+# A record's `format`. Raise it if a key or a hash changes its meaning, and extend migration.py.
+FORMAT = 2
 RELEASE_LABEL = "monsterstack.swarm.release"
 # A config's data cannot change, so registry/refill.py amends it with labels.
 MOVED_LABEL, LOST_LABEL, LOST = f"{RELEASE_LABEL}.moved", f"{RELEASE_LABEL}.lost", "lost"
@@ -24,7 +26,10 @@ RETIRED_KEPT = 200
 
 
 def read_records(configs: Iterable[Api]) -> list[Record]:
-    """The recorded releases, newest first, from the stack's Swarm configs."""
+    """Return the recorded releases as they are stored, newest first.
+
+    A reader of `undo` or of the file's hashes needs migration.read_migrated instead.
+    """
     records: list[Record] = []
     for config in configs:
         if RELEASE_LABEL in (labels := config["Spec"].get("Labels") or {}):

@@ -12,7 +12,6 @@ from ..records.history import (
     config_hashes,
     configurations,
     drift,
-    recorded_hashes,
     same_image,
     short_image,
 )
@@ -52,7 +51,8 @@ def entries_of(
     document: Api, running: Mapping[str, Api], record: Record | None
 ) -> dict[str, ServiceChange]:
     """Return what deploying `document` does to each service. `record` is the last good release."""
-    hashes, recorded = config_hashes(document), recorded_hashes(record)
+    hashes = config_hashes(document)
+    recorded = record["config_hashes"] if record else {}
     named = _changes_since(record, document) if hashes != recorded else {}
     result: dict[str, ServiceChange] = {}
     for name, service in compose.parse(document).services.items():

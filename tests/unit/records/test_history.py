@@ -12,6 +12,10 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import transient
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history as release
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.migration import (
+    migrated,
+    read_migrated,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import (
     RELEASE_LABEL,
     Record,
@@ -74,7 +78,13 @@ def record(**more: Any) -> Record:
     running = release.running_state([service()], "shop")
     given: dict[str, Any] = {"tag": "1", "verdict": "converged", "who": "ann", "when": WHEN}
     made = release.make_record(1, "shop", running, COMPOSE, None, secrets=["shop_db_1"], **given)
-    return {**made, **more}
+    return {**made, "undo": None, **more}
+
+
+def of_format_1(records: list[Record]) -> list[Record]:
+    """Return the records as they are read if an earlier version has written them."""
+    new_keys = ("format", "undo")
+    return migrated([{k: v for k, v in made.items() if k not in new_keys} for made in records])
 
 
 SPECS = {
@@ -198,9 +208,13 @@ PLANS: dict[str, tuple[dict[str, Any], list[dict[str, Any]], Any, str, list[str]
     "recorded by an earlier version": (
         COMPOSE,
         [service()],
-        record(
-            compose=changed("services", "web", "tmpfs", value=["/tmp"]),
-            config_hashes={"web": "by other rules"},
+        *of_format_1(
+            [
+                record(
+                    compose=changed("services", "web", "tmpfs", value=["/tmp"]),
+                    config_hashes={"web": "by other rules"},
+                )
+            ]
         ),
         "unchanged",
         [],
@@ -410,9 +424,7 @@ def written(records):
 def test_a_rollback_targets_the_previous_good_release(
     rows: list[tuple[str, str]], number: int | None, told: bool
 ) -> None:
-    records = history(*rows)
-    if told:
-        records = written(records)
+    records = written(history(*rows)) if told else of_format_1(history(*rows))
     found = release.previous_record(records)
     assert (found["number"] if found else None) == number
 
@@ -425,7 +437,7 @@ def test_a_release_that_changed_only_a_config_can_be_rolled_back() -> None:
             "services": {"web": {"image": "web:1", "configs": [{"source": "feeds"}]}},
             "configs": {"feeds": {"name": f"shop_feeds_{number}"}},
         }
-    assert (release.previous_record(records) or {}).get("number") == 1
+    assert (release.previous_record(of_format_1(records)) or {}).get("number") == 1
     assert release.history_lines(records)[0].endswith(", feeds 0")
 
 
@@ -436,7 +448,7 @@ def test_pruning_old_records_does_not_make_a_rollback_go_forward() -> None:
 
 def test_pruning_after_repeated_scaling_keeps_the_rollback_target() -> None:
     scaled = [("3", GOOD)] * 4
-    records = history(("1", GOOD), ("2", GOOD), ("x", BAD), *scaled)
+    records = written(history(("1", GOOD), ("2", GOOD), ("x", BAD), *scaled))
     assert release.to_prune(records, 3) == [4, 3, 1]
 
 
@@ -709,7 +721,7 @@ def recorded(stack: str) -> tuple[list[Record], dict[str, dict[str, Any]]]:
     label = "com.docker.stack.namespace"
     configs = [c for c in RECORDED["configs"] if c["Spec"]["Labels"].get(label) == stack]
     services = [s for s in RECORDED["services"] if s["Spec"]["Labels"].get(label) == stack]
-    return read_records(configs), release.running_state(services, stack)
+    return read_migrated(configs), release.running_state(services, stack)
 
 
 @pytest.mark.parametrize(("stack", "numbers"), [("monsterstack", [1]), ("tiny", [4, 3, 2, 1])])

@@ -3,6 +3,7 @@
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history, rollback
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.migration import migrated
 
 FIRST = {"tag": "1.0", "level": "info", "replicas": 2, "secret": "a"}
 V2, SETTING, SCALE, ROTATE = {"tag": "2.0"}, {"level": "debug"}, {"replicas": 5}, {"secret": "b"}
@@ -32,7 +33,8 @@ def recorded(*steps, earlier_version=False):
         states[number] = wanted
         state = wanted if verdict == "converged" else state
     if earlier_version:
-        return [{k: v for k, v in record.items() if k != "undo"} for record in records]
+        new_keys = ("format", "undo")
+        return migrated([{k: v for k, v in made.items() if k not in new_keys} for made in records])
     return records
 
 
