@@ -9,8 +9,7 @@
     survey_cluster: "{{ not offline | default(true) | bool }}"
     survey_lint: true  # what the preflight would refuse is a finding among others here
     # Without the key of a cluster: the hosts may not be there yet, and the names of secrets could not be compared.
-    survey_offline: "{{ offline | default(secret_key is undefined and [__run.folders.own_credentials, __run.folders.earlier_credentials]
-      | map('regex_replace', '$', '/secret_key') | select('file') | length == 0) | bool }}"
+    survey_offline: "{{ offline | default(secret_key is undefined and (__run.folders.stored_credentials ~ '/secret_key') is not file) | bool }}"
 
 - name: Lint the stack on the cluster
   ansible.builtin.import_playbook: release.yml

@@ -10,10 +10,11 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils.credential import export
-from ..module_utils.credential.plan import KEY, file_of
+from ..module_utils.credential.plan import KEY
 from ..module_utils.engine.private_files import write
 from ..module_utils.stackfile.definition import inventory_variable
 from ..plugin_utils.env import encrypted_files
+from ..plugin_utils.env.credential_migration import listed
 from ..plugin_utils.env.stack_vault import StackVault
 from ..plugin_utils.output import printing
 from ..plugin_utils.release.stack_reader import read_stack, stored_files
@@ -44,7 +45,7 @@ class ActionModule(ControllerAction):
             one["name"] for one in args["stacks"] if one["name"] != Path(one["folder"]).name
         }
         secrets = {
-            stack: {name: file_of(str(folder), name, stack, stack in instances) for name in names}
+            stack: {name: listed(folder, stack, stack in instances).file(name) for name in names}
             for stack, names in args["secrets"].items()
         }
         given: dict[str, Any] = {n: None for n in export.EXPORTED.values() if variables.get(n)}

@@ -306,7 +306,7 @@ class ActionModule(ActionBase):
         found = self._call(
             credentials_plan,
             folder=run.folders.own_credentials,
-            earlier_folder=run.folders.earlier_credentials or None,
+            earlier_folder=run.folders.stored_credentials,
             stack=run.stack,
             instance=run.stack != os.path.basename(inputs["folder"]),
             secrets=inputs["secrets"],

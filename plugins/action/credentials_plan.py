@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import dataclasses
-import shutil
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -27,6 +26,7 @@ from ..module_utils.credential.plan import (
 from ..module_utils.engine.private_files import write
 from ..module_utils.model.addresses import HOST_INFO, reached_at
 from ..module_utils.model.check_names import rejections
+from ..plugin_utils.env.credential_migration import listed, migrated_folder, text_of
 from ..plugin_utils.output import printing
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.runtime import ignored_folders
@@ -66,7 +66,15 @@ class ActionModule(ControllerAction):
         use: InUse = credentials.in_use(info.get("stacks") or {}) if cluster else {}
         if cluster and args["ending"]:
             use = credentials.in_swarm(use, args["stack"], info.get("secrets") or [])
-        folder, taken = _folder(args, use, check_mode)
+        folder, taken = migrated_folder(
+            Path(args["folder"]),
+            Path(args["earlier_folder"] or args["folder"]),
+            args["stack"],
+            args["instance"],
+            args["secrets"],
+            use,
+            check_mode,
+        )
         if folder.is_dir() and not check_mode:
             ignored_folders.ensure(folder)
         here = _local_credentials(folder, args)
@@ -161,7 +169,7 @@ class ActionModule(ControllerAction):
         """Return the registry secrets that this controller has, as the role builds them."""
 
         def given(variable: str, file: str) -> str:
-            return str(values[variable] if variable in values else _text(folder / file)).strip()
+            return str(values[variable] if variable in values else text_of(folder / file)).strip()
 
         found = {}
         if pem := given("registry_key", "registry.key"):
@@ -213,54 +221,12 @@ class ActionModule(ControllerAction):
         return Context(self._loader, self._templar, {**task_vars, "survey_credentials_plan": state})
 
 
-def _folder(args: Mapping[str, Any], use: InUse, check_mode: bool) -> tuple[Path, list[str]]:
-    """Return the credentials folder, and a notice if the credentials were copied into it.
-
-    An earlier version named the folder by the inventory's folder, so that all inventories in it
-    shared one. If it matches this cluster it is copied, as another cluster may need it too.
-    """
-    folder, earlier = Path(args["folder"]), args["earlier_folder"]
-    if not earlier or folder.exists() or not Path(earlier).is_dir() or not use:
-        return folder, []
-    old = Path(earlier)
-    values = {
-        REGISTRY: {"key": _text(old / "registry.key").rstrip() + "\n"},
-        args["stack"]: {
-            name: _text(
-                old / credentials.file_of(str(old), name, args["stack"], args["instance"])
-            ).strip()
-            for name in args["secrets"]
-        },
-    }
-    if not credentials.matches(values, _text(old / KEY).strip(), use):
-        return folder, []
-    if check_mode:
-        return old, []
-    part = folder.with_name(f".{folder.name}.part")
-    if part.exists():  # an interrupted run left it
-        shutil.rmtree(part)
-    ignored_folders.ensure(part)
-    for file in old.iterdir():
-        if file.is_file() and file.name not in (CLUSTER_FILE, HOSTS_FILE):
-            shutil.copy2(file, part)
-    part.rename(folder)
-    return folder, [
-        f"the credentials of this cluster were copied from {old} to {folder}: each inventory has a "
-        f"folder of its own now. When every inventory beside this one has its copy, {old} is not "
-        "needed any more."
-    ]
-
-
 def _local_credentials(folder: Path, args: Mapping[str, Any]) -> Here:
-    files = {file.name for file in folder.iterdir()} if folder.is_dir() else set()
-    return Here(
-        folder=str(folder),
-        files=frozenset(credentials.short_names(files, args["stack"], args["instance"])),
-        stack=args["stack"],
-        instance=args["instance"],
+    return dataclasses.replace(
+        listed(folder, args["stack"], args["instance"]),
         given=frozenset(args["given"]),
-        recorded=_text(folder / CLUSTER_FILE).strip(),
-        hosts=frozenset(_text(folder / HOSTS_FILE).split()),
+        recorded=text_of(folder / CLUSTER_FILE).strip(),
+        hosts=frozenset(text_of(folder / HOSTS_FILE).split()),
     )
 
 
@@ -278,7 +244,3 @@ def _unusable_files(here: Here, wanted: Wanted) -> dict[str, str]:
         except (OSError, UnicodeDecodeError):
             wrong[name] = "it cannot be read"
     return wrong
-
-
-def _text(path: Path) -> str:
-    return path.read_text(encoding="utf-8") if path.is_file() else ""

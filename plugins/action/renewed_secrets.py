@@ -9,8 +9,9 @@ import string
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.credential.plan import PREVIOUS, file_of
+from ..module_utils.credential.plan import PREVIOUS
 from ..module_utils.engine.private_files import write
+from ..plugin_utils.env.credential_migration import listed
 from ..plugin_utils.output import printing
 from ..plugin_utils.runtime.controller_action import ControllerAction
 
@@ -34,10 +35,8 @@ class ActionModule(ControllerAction):
 
     def work(self, args: dict[str, Any], _task_vars: dict[str, Any]) -> dict[str, Any]:
         dry = bool(self._task.check_mode)
-        file_name = {
-            name: file_of(args["folder"], name, args["stack"], args["instance"])
-            for name in args["names"]
-        }
+        here = listed(args["folder"], args["stack"], args["instance"])
+        file_name = {name: here.file(name) for name in args["names"]}
         if args["state"] == "ended":
             outgoing = [previous(args["folder"], name) for name in file_name.values()]
             outgoing = [path for path in outgoing if path.exists()]

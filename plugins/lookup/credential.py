@@ -67,6 +67,7 @@ from ansible.plugins.loader import lookup_loader
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils.credential.plan import ABSENT, PREVIOUS, file_of
+from ..plugin_utils.env.credential_migration import listed
 from ..plugin_utils.runtime import ignored_folders
 
 
@@ -124,10 +125,8 @@ class LookupModule(LookupBase):
         variables, folder = variables or {}, self.get_option("folder")
         named = [f"{name}{ending}" for name in terms]
         stack = self._templar.template(variables.get("__stack", ""))
-        files = [
-            os.path.join(folder, file_of(folder, name, stack, instance=True)) for name in named
-        ]
+        files = [os.path.join(folder, file_of(name, stack)) for name in named]
         if all(map(os.path.exists, files)):
             return files  # avoid evaluating __instance, which is slow for so frequent a call
         instance = self._templar.template(variables.get("__instance", False))
-        return [os.path.join(folder, file_of(folder, name, stack, instance)) for name in named]
+        return list(map(listed(folder, stack, instance).path, named))

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import Any
 
 from ..stackfile import objects
@@ -54,7 +53,7 @@ class Here:
 
     `recorded` is the cluster id stored in the folder, and `hosts` are that cluster's addresses,
     empty until a run records them. `files` has the secrets of `stack` by their short names.
-    `instance` has the same meaning as in file_of.
+    `shared` are the secrets whose file lacks the stack's name.
     """
 
     folder: str
@@ -63,7 +62,7 @@ class Here:
     recorded: str = ""
     hosts: frozenset[str] = frozenset()
     stack: str = ""
-    instance: bool = False
+    shared: frozenset[str] = frozenset()
 
     def path(self, name: str) -> str:
         """Return the path of a credential's file."""
@@ -71,7 +70,7 @@ class Here:
 
     def file(self, name: str) -> str:
         """Return the name of a credential's file."""
-        return file_of(self.folder, name, self.stack, self.instance)
+        return name if name.removesuffix(PREVIOUS) in self.shared else file_of(name, self.stack)
 
 
 @dataclass(frozen=True)
@@ -102,25 +101,10 @@ class Plan:
     warnings: list[str] = field(default_factory=list)
 
 
-def file_of(folder: str, name: str, stack: str, instance: bool = False) -> str:
-    """Return the name of a credential's file in the folder: `STACK.NAME` for a secret of a stack.
-
-    Earlier versions left the stack's name out, except for a further instance of another stack. Such
-    a file is used until one with the new name exists, so that no password changes.
-    """
-    whole, outgoing = name.removesuffix(PREVIOUS), name.endswith(PREVIOUS)
-    own = f"{stack}.{whole}" if stack and whole not in VARIABLES else whole
-    if not instance and not Path(folder, own).exists() and Path(folder, whole).exists():
-        own = whole
-    return own + PREVIOUS * outgoing
-
-
-def short_names(files: Collection[str], stack: str, instance: bool = False) -> set[str]:
-    """Return the names, as file_of takes them, of the cluster's and the stack's files."""
-    own = {name.removeprefix(f"{stack}.") for name in files if name.startswith(f"{stack}.")}
-    if instance:
-        return own | (set(files) & set(VARIABLES))
-    return own | {name for name in files if name.removesuffix(PREVIOUS) not in own}
+def file_of(name: str, stack: str) -> str:
+    """Return the name of a credential's file: `STACK.NAME` for a secret of a stack."""
+    is_of_cluster = name.removesuffix(PREVIOUS) in VARIABLES
+    return f"{stack}.{name}" if stack and not is_of_cluster else name
 
 
 def in_use(stacks: Mapping[str, Any]) -> dict[str, dict[str, list[str]]]:

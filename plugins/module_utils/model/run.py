@@ -25,13 +25,15 @@ REGISTRY_HOST = "registry.swarm.internal"
 class Folders:
     """The controller's folders for one inventory.
 
-    `credentials` is the folder in use. It differs from `own_credentials` in a dry run that has not
-    copied `earlier_credentials`, where an earlier version kept them ("" with credentials_dir).
+    `credentials` is the folder in use. `stored_credentials` has them before preflight: it is
+    `earlier_credentials`, where an earlier version kept them ("" with credentials_dir), until
+    credential_migration.py has copied those to `own_credentials`. A dry run copies nothing.
     """
 
     credentials: str
     own_credentials: str
     earlier_credentials: str
+    stored_credentials: str
     backups: str
 
 
@@ -82,12 +84,13 @@ def folders(values: Values, here: str, inventory_dir: str) -> Folders:
     stem = Path(source).stem
     name = stem if os.path.isfile(source) and stem not in ("hosts", "inventory") else earlier
     own = path_of(here, values.get("credentials_dir", f"{beside}/credentials/{name}"))
+    shared = "" if "credentials_dir" in values else f"{beside}/credentials/{earlier}"
+    in_use = str(values.get("survey_credentials_plan", {}).get("folder", own))
     return Folders(
-        credentials=str(values.get("survey_credentials_plan", {}).get("folder", own)),
+        credentials=in_use,
         own_credentials=own,
-        earlier_credentials=(
-            "" if "credentials_dir" in values else f"{beside}/credentials/{earlier}"
-        ),
+        earlier_credentials=shared,
+        stored_credentials=shared if os.path.isdir(shared) and not os.path.isdir(own) else in_use,
         backups=f"{beside}/backups/{name}",
     )
 

@@ -8,9 +8,9 @@ import os
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ...module_utils.credential.plan import file_of
 from ...module_utils.release.summary import release_summary
 from ...module_utils.stackfile.definition import inventory_variable
+from ..env.credential_migration import listed
 
 
 def summary(
@@ -27,7 +27,7 @@ def summary(
     for link in (named.get("files") or {}).get("links") or ():
         if not (name := link["secret"]):
             continue
-        file = os.path.join(credentials, file_of(credentials, name, stack, is_instance))
+        file = os.path.join(credentials, listed(credentials, stack, is_instance).file(name))
         if name in given:
             passwords[name] = f"{inventory_variable(stack, 'secrets')}.{name} of the inventory"
         else:

@@ -6,7 +6,7 @@
     tasks_from: extend.yml
   vars:
     swarm_managers: "{{ __managers }}"
-    swarm_credentials_dir: "{{ __survey_unlock_folder }}"
+    swarm_credentials_dir: "{{ __run.folders.stored_credentials }}"
 
 - name: Find the managers that are locked now
   ansible.builtin.import_tasks: look.yml

@@ -23,6 +23,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.credential impo
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.credential_migration import (
+    listed,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.secret_values import (
     htpasswd,
 )
@@ -226,9 +229,9 @@ def test_each_stack_has_its_own_credentials(
     """Two stacks never share a credential file, so a rotation in one cannot break the other."""
     for file in files:
         (tmp_path / file).write_text("x\n")
-    assert credentials.file_of(str(tmp_path), name, "shop", instance) == place
-    known = credentials.short_names(files, "shop", instance)
-    assert (name in known) == (place in files)
+    here = listed(tmp_path, "shop", instance)
+    assert here.file(name) == place
+    assert (name in here.files) == (place in files)
 
 
 def test_an_unfinished_rotation_is_reported_with_the_resume_command(controller: Controller) -> None:
