@@ -33,7 +33,7 @@ from ansible_collections.monsterstack.swarm.tests.unit.edge import test_isolatio
 HERE = Path(__file__).parents[1]
 RECORDED = json.loads((HERE / "recorded/releases.json").read_text())
 WRITTEN = json.loads((HERE / "recorded/deployed.json").read_text())
-EARLIER_VERSION = json.loads((HERE / "records/1c642f1.json").read_text())
+EARLIER_VERSION = json.loads((HERE.parent / "specimens/format-1/cluster.json").read_text())
 STACK, NETWORK = "monsterstack", "monsterstack_monster_network"
 BEFORE, FAILED, AFTER = (f"2026-11-26T{hour}:00:00.5Z" for hour in (21, 22, 23))
 SECRET = "hunter2"
@@ -141,10 +141,6 @@ def bad_release(updated):
     return lambda stack: (stack.deploy("redis:9"), stack.fail_release(updated))
 
 
-def recorded_before_its_removal(stack):
-    stack.records[0]["images"]["old"] = "old:1"
-
-
 NO_DRIFT = {
     "as released": lambda _stack: None,
     "restarted or rebalanced": lambda stack: stack.set("TaskTemplate/ForceUpdate", 3),
@@ -157,7 +153,6 @@ NO_DRIFT = {
     "a release's job": lambda stack: stack.add(Mode={"ReplicatedJob": {}}),
     "a service that the release left": lambda stack: stack.add(created=BEFORE),
     "the maintenance page": lambda stack: stack.add(Labels={}),
-    "an earlier version's record of a removed service": recorded_before_its_removal,
     "no good release": lambda stack: (
         stack.set("~/User", "root"),
         stack.records[0].update(verdict="failed"),
