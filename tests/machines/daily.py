@@ -28,14 +28,13 @@ class Site:
     """The project's folder stays after a run, so that commands can be typed in it."""
 
     def __init__(self) -> None:
-        self.version = PROJECT  # the checkout whose command runs
         self.node = cluster().managers[0]
         home = KEPT / f"{cluster().machines.name}-{self.node.name}"
         self.folder, self._saved = home / STACK, home / "saved"
         self._specs = {}
 
     def run(self, *words):
-        return monsterstack(self.folder, *words, version=self.version)
+        return monsterstack(self.folder, *words)
 
     def succeed(self, *words):
         run = self.run(*words)

@@ -1,11 +1,21 @@
-"""The first PostgreSQL stack's volume and repository open, with pgBackRest and PostgreSQL 17."""
+"""The first PostgreSQL stack's volume and repository open, with pgBackRest and PostgreSQL 17.
 
+Debian 12's pgBackRest lists and decrypts a repository of PostgreSQL 17, but cannot restore it. So
+the test itself unpacks the backup that the stack's code has chosen.
+"""
+
+import configparser
+import hashlib
+import json
 import os
 import subprocess
 import tempfile
 from pathlib import Path
 
 import pytest
+from cryptography.hazmat.primitives.ciphers import Cipher
+from cryptography.hazmat.primitives.ciphers.algorithms import AES
+from cryptography.hazmat.primitives.ciphers.modes import CBC
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import creation
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import databases
@@ -45,8 +55,43 @@ def member(monkeypatch):
         yield folder
 
 
+def decrypted(data, password):
+    """Decrypt as `openssl enc -d -aes-256-cbc -md sha1` does, without a process for each file."""
+    secret = digest = b""
+    while len(secret) < 48:
+        digest = hashlib.sha1(digest + password.encode() + data[8:16]).digest()
+        secret += digest
+    plain = Cipher(AES(secret[:32]), CBC(secret[32:48])).decryptor().update(data[16:])
+    return plain[: -plain[-1]]
+
+
+def fetch_files(label, root, target):
+    """Write the files that a backup's manifest lists, and compare their checksums."""
+    folder = f"backup/postgres/{label}"
+    manifest = configparser.RawConfigParser(delimiters="=", strict=False)
+    manifest.optionxform = str
+    manifest.read_string(system.run("pgbackrest", "repo-get", f"{folder}/backup.manifest"))
+    password = json.loads(manifest["cipher"]["cipher-pass"])
+    for name in sorted(manifest["target:path"]):
+        (target / Path(name).relative_to("pg_data")).mkdir(mode=0o700)
+    checksums = {}
+    for name, text in manifest["target:file"].items():
+        entry, file = json.loads(text), target / Path(name).relative_to("pg_data")
+        if not entry["size"]:
+            file.touch()
+            continue
+        source = f"bundle/{entry['bni']}" if "bni" in entry else f"{name}.zst"
+        with (root / folder / source).open("rb") as stored:
+            stored.seek(entry.get("bno", 0))
+            data = stored.read(entry.get("repo-size", entry["size"]))
+        Path(f"{file}.zst").write_bytes(decrypted(data, password))
+        checksums[file] = entry["checksum"]
+    system.run("zstd", "-qd", "--rm", *(f"{file}.zst" for file in checksums))
+    assert {file: hashlib.sha1(file.read_bytes()).hexdigest() for file in checksums} == checksums
+    (target / "recovery.signal").touch()
+
+
 def fetch_wal(archive, target):
-    """Stand in for archive-get, which Debian 12's pgBackRest cannot run for PostgreSQL 17."""
     target.mkdir()
     listed = system.run("pgbackrest", "repo-ls", "--recurse", r"--filter=(zst|history)$", archive)
     for name in listed.split():
@@ -66,11 +111,8 @@ def query(folder, user, password, database, statement):
 def test_the_backup_and_its_wal_return_all_rows_logins_and_restore_points(member):
     contents, data = repository.contents(), member / "data"
     backup = contents.backups_of(contents.lineage(contents.timeline))[-1]
-    data.mkdir(mode=0o700)  # as root, Debian 12's pgBackRest needs the folder to exist
-    (data / "PG_VERSION").touch()
-    repository.fetch(backup, contents.timeline, data)
+    fetch_files(backup.label, member / "repository", data)
     fetch_wal(contents.folder, member / "wal")
-    system.run("chown", "-R", f"{os.getuid()}:{os.getgid()}", data)
     (member / "hba").write_text("local all all scram-sha-256\n")
     parameters = {
         **dict.fromkeys(("archive_mode", "fsync", "hot_standby", "ssl"), "off"),

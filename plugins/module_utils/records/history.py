@@ -377,6 +377,7 @@ def make_record(
         "compose_sha256": sha256(stored) if stored else None,
         "given_sha256": (before if document is None else given).get("given_sha256"),
         "compose": stored,
+        "undo": None,  # see `placed`
     }
 
 

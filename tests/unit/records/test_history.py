@@ -78,7 +78,7 @@ def record(**more: Any) -> Record:
     running = release.running_state([service()], "shop")
     given: dict[str, Any] = {"tag": "1", "verdict": "converged", "who": "ann", "when": WHEN}
     made = release.make_record(1, "shop", running, COMPOSE, None, secrets=["shop_db_1"], **given)
-    return {**made, "undo": None, **more}
+    return {**made, **more}
 
 
 def of_format_1(records: list[Record]) -> list[Record]:

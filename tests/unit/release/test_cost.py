@@ -61,7 +61,7 @@ KILOBYTES = {
     # This and the next request the routes, which only a manager reaches. This one scans again too.
     "_release_plan": 192,
     "stack_verdict": 267,  # 8 look for debug pages, whose text must not leave the manager
-    "_release_finish": 186,
+    "_release_finish": 188,  # it migrates old records before it adds one
     "_registry_expire": 66,
     "stack_absent": 104,
 }
