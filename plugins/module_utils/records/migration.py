@@ -72,7 +72,7 @@ def _undo_target(record: Record, good: Mapping[int, Record]) -> int | None:
     last = max(good, default=None)
     number = last
     with suppress(ComposeError):
-        while number in good:
+        while number is not None and number in good:
             target: int | None = good[number]["undo"]
             if history.definition(good[number]) == history.definition(record):
                 return target
