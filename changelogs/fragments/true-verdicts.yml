@@ -4,7 +4,7 @@ breaking_changes:
     A release is rolled back if a route that responded now gives 400, 403, an endless redirect or a redirect to
     localhost, so a broken site no longer stays. If the response is right, give the route ``expect: STATUS``.
   - >-
-    A route with 5xx fails every run until it responds, also in a first release, so a green run means a working site.
+    A route with 5xx or an endless redirect fails every run until it responds, also in a first release, so a green run means a working site.
     The release stays. If the response is right, give the route ``expect: STATUS``.
   - >-
     A release from a clone that lacks the running release's commit asks, and is rejected without an answer, so it no

@@ -12,13 +12,13 @@ from ..engine.client import Engine
 from ..model.codec import decode
 from ..model.findings import Finding, error, notice, warning
 from ..rollout import route_verdict
-from ..rollout.route_result import NOT_REACHED, Certificate, RouteResult, State
+from ..rollout.route_result import BROKEN, NOT_REACHED, Certificate, RouteResult, State
 from .page_client import PageClient
 from .route_site import Site
 from .route_sockets import explained
 
 CHECK = "route-response"  # listed in model/check_names.py
-ERRORS = (*NOT_REACHED, State.SERVER_ERROR, State.EDGE_DOWN)
+ERRORS = (*NOT_REACHED, *BROKEN, State.EDGE_DOWN)
 NO_TASK = "it has no running task"
 
 

@@ -13,7 +13,7 @@ from ..engine.transient import is_rejection
 from ..model.codec import decode
 from ..model.redaction import docker_error
 from ..rollout.convergence import Verdict
-from ..rollout.route_result import Effect, RouteResult, State
+from ..rollout.route_result import BROKEN, Effect, RouteResult
 from ..rollout.spread import Before
 from .comparison import Comparison
 from .config import RecordId
@@ -318,7 +318,7 @@ class ReleaseOutcome:
 
 def _is_failing_server(route: TaskResult) -> bool:
     result = decode(RouteResult, route)
-    return result.state is State.SERVER_ERROR and result.effect is Effect.FAILS_RUN
+    return result.state in BROKEN and result.effect is Effect.FAILS_RUN
 
 
 def _route_lines(routes: Sequence[TaskResult], effect: Effect, prefix: str = "") -> list[str]:

@@ -23,6 +23,8 @@ class State(str, Enum):
 
 # In these states the service responds, but clients get no page.
 REFUSING = (State.BAD_REQUEST, State.FORBIDDEN, State.REDIRECT_LOOP, State.LOCAL_REDIRECT)
+# In these states no client can use the site, whatever the previous release did.
+BROKEN = (State.SERVER_ERROR, State.REDIRECT_LOOP)
 # In these states the service has responded, and not with 5xx.
 WORKING = (State.OK, *REFUSING)
 NOT_REACHED = (State.UNREACHABLE, State.NO_ROUTE)

@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from urllib.parse import urlsplit
 
 from .route_result import (
+    BROKEN,
     NOT_REACHED,
     REFUSING,
     WORKING,
@@ -160,7 +161,7 @@ def judged(
         effect = Effect.FAILS_RELEASE if worked or changed else Effect.FAILS_RUN
     elif is_broken and worked:
         effect, text = Effect.FAILS_RELEASE, f"{text}, and the previous release did not"
-    elif result.state is State.EDGE_DOWN or (result.state is State.SERVER_ERROR and not is_return):
+    elif result.state is State.EDGE_DOWN or (result.state in BROKEN and not is_return):
         effect = Effect.FAILS_RUN
     if result.certificate in (Certificate.INVALID, Certificate.OTHER_CA):
         is_fact = result.certificate is Certificate.INVALID and not is_fronted

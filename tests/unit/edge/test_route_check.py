@@ -168,7 +168,9 @@ def test_the_site_lists_the_running_proxies_and_the_routes_that_they_reach():
         (502, 502, False, "fails_run"),
         (404, 200, True, "fails_release"),
         *((now, 200, True, "fails_release") for now in (400, 403, "loop", "local")),
-        *((now, None, True, "warning") for now in (400, "loop", "local")),
+        *((now, None, True, "warning") for now in (400, "local")),
+        ("loop", None, True, "fails_run"),
+        ("loop", "loop", True, "fails_run"),
         (400, 400, True, "warning"),
         (400, 500, True, "warning"),
         (403, None, True, "none"),
@@ -238,8 +240,8 @@ def test_only_a_real_release_with_a_route_sends_requests(asked, document, reques
 @pytest.mark.parametrize(
     ("response", "levels"),
     [
-        *((one, ["error"]) for one in (500, 502, 404, "down")),
-        *((one, ["warning"]) for one in (400, "loop", "local", "unchecked", "other_ca")),
+        *((one, ["error"]) for one in (500, 502, 404, "down", "loop")),
+        *((one, ["warning"]) for one in (400, "local", "unchecked", "other_ca")),
         ("unknown_issuer", ["notice"]),
         (200, []),
         (403, []),
