@@ -116,10 +116,11 @@ def deployed():
 def _set_up(shop, bucket):
     shop.succeed("apply")
     shutil.copy(next(shop.folder.glob("credentials/**/edge_ca.pem")), CA)
-    postgres.wait_for_members()
     shop.store()
     shop.upload()
     shop.succeed("add-backups", bucket, env=LOGIN)
+    shop.succeed("apply")  # PostgreSQL gets the repository
+    postgres.wait_for_members()
     shop.succeed("export-credentials")
     shop.commit("Deploy to three servers")
     SET_UP.touch()
