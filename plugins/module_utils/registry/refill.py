@@ -18,6 +18,7 @@ from ..model.api import Api
 from ..model.references import parse_reference
 from ..model.run_labels import labels_of
 from ..records import history
+from ..records.migration import read_migrated
 from ..records.stored import (
     IMAGE_LABEL,
     LOST_LABEL,
@@ -136,7 +137,7 @@ def _followed(image: str, digests: Mapping[str, str]) -> str:
 
 def _records_by_stack(configs: Sequence[Api]) -> dict[str, list[Record]]:
     by_stack: dict[str, list[Record]] = {}
-    for record in read_records(configs):
+    for record in read_migrated(configs):
         by_stack.setdefault(record["stack"], []).append(record)
     return by_stack
 

@@ -74,6 +74,7 @@ def registry():
 
 def release(number, tag, **images):
     record = {
+        "format": 2,
         "number": number,
         "stack": "shop",
         "tag": tag,
