@@ -149,8 +149,8 @@ command_groups:
     backup:
       examples: [backup, backup --only volumes]
       details: The encrypted archive has the swarm's state, the registry, the credentials and the volumes that
-        definition.yml chooses. One manager's engine stops for the copy, and databases are dumped. For regular
-        backups of your data, use 'add-backups', and 'volume backup' to make one now.
+        definition.yml chooses. For regular backups of your data, use 'add-backups', and 'volume backup' to make
+        one now. For an archive, databases are dumped, and one manager's engine stops.
     volume import: {examples: [volume import db --from-volume oldshop_db, volume import dir-data --from-path ./data]}
     volume keep:
       examples: [volume keep --dry-run, volume keep]

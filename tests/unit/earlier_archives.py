@@ -3,6 +3,15 @@
 from __future__ import annotations
 
 import base64
+import os
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.sealed import (
+    MAGIC,
+    PIECE,
+    SALT,
+    _cipher,
+    _nonce,
+)
 
 # Made by such a version with the key "key": the stack shop of the cluster A, a file `note`.
 EARLIER = base64.b64decode("""
@@ -13,3 +22,14 @@ CjW5IXxfiJTq1IwJ+QCU+7vTl4PsLEuB8kF5nfRj44S+Qe359+9UujcxJ3dfVEqHy9M3es6iN2NQabAW
 7C0U14oqdNfzHyHGH0iGHIKTWPniHKnMlu2jQqTusHEJ/PICLKgQvuDYs5CYnM2MUqrKd4XSWLD6BLFeyuERebvJEku6weii
 49PTbPnWYkXnwk5DJzrXw04rVwa80RU2
 """)
+
+
+def seal(data: bytes, key: str = "key") -> bytes:
+    """Write the format, for the sizes and the damage that its real specimen does not have."""
+    salt = os.urandom(SALT)
+    cipher = _cipher(key, salt)
+    pieces = [data[start : start + PIECE] for start in range(0, len(data) or 1, PIECE)]
+    result = MAGIC + salt
+    for number, piece in enumerate(pieces):
+        result += cipher.encrypt(_nonce(number, last=number == len(pieces) - 1), piece, MAGIC)
+    return result

@@ -2,13 +2,12 @@
 
 import io
 import json
-import shutil
 import subprocess
 
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive import Keys
-from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.sealed import Writer
+from ansible_collections.monsterstack.swarm.tests.unit.earlier_archives import seal
 from tests.machines.cluster import cluster, until
 from tests.machines.storage import FILL, LISTING, Stack, image, service
 
@@ -120,12 +119,8 @@ def test_volumes_of_all_stacks_are_archived_without_a_stop_and_both_formats_rest
         cluster().credentials / "backup_identity",
     )
     keys = Keys({"identity": "", "identity_file": identity, "key_file": "/nowhere"})
-    with (
-        archive.open("rb") as source,
-        earlier.open("wb") as target,
-        Writer(target, "key") as sealed,
-    ):
-        shutil.copyfileobj(io.BufferedReader(keys.open(source)), sealed)
+    with archive.open("rb") as source:
+        earlier.write_bytes(seal(io.BufferedReader(keys.open(source)).read()))
     write(shop, "latest")
     shop.succeed(RESTORE, archive=str(earlier), volume="data", backup_key="key")
     assert notes(shop) == ["archived", "latest", "latest"]

@@ -32,8 +32,9 @@ IN_FILE = {
     "middlewares": (
         *("edge", "edge-limit", "edge-headers", "edge-errors", "edge-retry", "edge-request"),
         *("edge-unanswered-page", "edge-unanswered-retry", "edge-reconnect", "edge-passthrough"),
+        *("no-route-mark", "no-route-page"),
     ),
-    "service": ("acme", "pages", "error-page"),
+    "service": ("acme", "pages", "error-page", "nobody"),
     "serverstransport": tuple(f"answer-{wait}" for wait in route_values.WAITS),
     "tls.options": (),
 }

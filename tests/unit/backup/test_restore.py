@@ -274,4 +274,5 @@ def test_a_restore_sets_an_engine_up_as_a_first_run_does() -> None:
         for role in play.get("roles", ())
         if role["role"] == "monsterstack.swarm.docker_engine"
     )
-    assert restored == first
+    # No rule may block a restore.
+    assert restored == {**first, "docker_engine_ports_required": False}

@@ -16,22 +16,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.sealed i
     SALT,
     TAG,
     Reader,
-    _cipher,
-    _nonce,
 )
+from ansible_collections.monsterstack.swarm.tests.unit.earlier_archives import seal
 
 HEAD = len(MAGIC) + SALT
-
-
-def seal(data: bytes, key: str = "key") -> bytes:
-    """Write the format, for the sizes and the damage that its real specimen does not have."""
-    salt = os.urandom(SALT)
-    cipher = _cipher(key, salt)
-    pieces = [data[start : start + PIECE] for start in range(0, len(data) or 1, PIECE)]
-    result = MAGIC + salt
-    for number, piece in enumerate(pieces):
-        result += cipher.encrypt(_nonce(number, last=number == len(pieces) - 1), piece, MAGIC)
-    return result
 
 
 def unseal(data: bytes, key: str = "key") -> bytes:

@@ -107,11 +107,11 @@ def initialised(folder, dotenv, **web):
 
 def test_init_copies_the_values_and_replaces_a_known_signing_key(tmp_path):
     laptop = "SECRET_KEY=changeme\nDEBUG=true\n"
-    assert "`monsterstack env set --stack blog DEBUG=false`" in initialised(tmp_path, laptop)
+    assert "DEBUG is now false" in initialised(tmp_path, laptop)
     assert (tmp_path / ".env").read_text() == laptop
     (tmp_path / ".env").unlink()
     environment = rendered(tmp_path, "blog")["environment"]
-    assert (environment["DEBUG"], len(environment["SECRET_KEY"])) == ("true", 64)
+    assert (environment["DEBUG"], len(environment["SECRET_KEY"])) == ("false", 64)
 
 
 def test_an_edit_on_the_disk_is_rejected_until_a_printed_command_answers(tmp_path):

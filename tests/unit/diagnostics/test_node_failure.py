@@ -204,6 +204,7 @@ def record(number, verdict="converged"):
     return {
         "number": number,
         "verdict": verdict,
+        "undo": number - 1,
         "images": images,
         "compose": {"services": {"web": web}},
     }

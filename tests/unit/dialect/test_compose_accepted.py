@@ -35,7 +35,7 @@ def case(folder, name, files=None):
 
 def rules(stack):
     """Return the lint's rules, without the notice about a port that has no route here."""
-    return [found.rule for found in judge.findings(stack) if found.rule != "compose-differs"]
+    return [found.rule for found in judge.findings(stack) if found.rule != "port-withheld"]
 
 
 @pytest.mark.parametrize(
