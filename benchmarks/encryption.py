@@ -16,7 +16,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from benchmarks.suite_lab import use_lab
-from tests.machines import servers
+from tests.machines import postgres, servers
 from tests.machines.cluster import Node, cluster, note, until
 
 NAME = "pgbench"
@@ -31,24 +31,27 @@ SERVER = (
 
 @contextlib.contextmanager
 def pair(server: Node, client: Node) -> Iterator[None]:
-    """Run a container on each node. On each network, the server has the network's kind as name."""
+    """Run a service on each node. On each network, the server has the network's kind as name."""
     with contextlib.ExitStack() as removals:
         for kind, option in NETWORKS.items():
-            server.run(f"docker network create -d overlay --attachable {option} {NAME}-{kind}")
-            removal = partial(server.run, f"docker network rm {NAME}-{kind}")
-            removals.callback(until, removal, 60)  # the containers detach with a delay
+            server.run(f"docker network create --driver overlay {option} {NAME}_{kind}")
+            removal = partial(server.run, f"docker network rm {NAME}_{kind}")
+            removals.callback(until, removal, 60)  # the tasks leave with a delay
         for node, script in ((server, SERVER), (client, "exec sleep 7200")):
-            alias = ",alias={}" if node == server else ""
-            networks = [f"--network name={NAME}-{kind}{alias.format(kind)}" for kind in NETWORKS]
-            options = f"--name {NAME} --user 999 {' '.join(networks)}"
-            removals.callback(node.run, f"docker rm --force {NAME}")
-            node.run(f"docker run -d {options} {servers.database_image()} sh -c '{script}'", 600)
-        until(lambda: bool(pgbench(client, "plain", "--initialize --scale=6")), 300, "the server")
+            name, alias = f"{NAME}_{node.name}", ",alias={}" if node == server else ""
+            options = [f"--network name={NAME}_{kind}{alias.format(kind)}" for kind in NETWORKS]
+            options += [f"--name {name} --constraint node.hostname=={node.name} --init"]
+            options += ["--user postgres"]
+            task = f"{' '.join(options)} {servers.database_image()} sh -c '{script}'"
+            server.run(f"docker service create --detach {task}")
+            removals.callback(server.run, f"docker service rm {name}")
+        until(lambda: bool(pgbench(client, "plain", "--initialize --scale=2")), 120, "the server")
         yield
 
 
 def pgbench(client: Node, network: str, options: str) -> str:
-    return client.run(f"docker exec {NAME} pgbench -h {network} -U postgres {options} 2>&1", 600)
+    script = f"pgbench -h {network} -U postgres {options} 2>&1"
+    return postgres.inside(client, f"{NAME}_{client.name}", script, 600)
 
 
 def main() -> None:
