@@ -53,6 +53,9 @@ def test_the_firewall_and_the_smoke_test_get_every_nodes_addresses(tmp_path: Pat
         {"ansible.builtin.debug": {"msg": f"from here {at}"}},
         {"ansible.builtin.debug": {"msg": f"a manager {at}"}, "vars": {"probe_from": "manager"}},
     ]
+    registry = {"msg": "closed={{ ports | join('+') }}"}
+    ports = {"ports": given["docker_engine_firewall_node_ports"]}
+    asked.append({"ansible.builtin.debug": registry, "vars": ports})
     swarm = {"state": "active", "data_path_port": 7777, "nodes": []}
     done = stage.play(
         [
@@ -88,6 +91,7 @@ def test_the_firewall_and_the_smoke_test_get_every_nodes_addresses(tmp_path: Pat
     )
     assert "from here asked at=203.0.113.7+192.0.2.21" in done.output, done.output
     assert "a manager asked at=10.66.0.11+192.0.2.21" in done.output, done.output
+    assert "closed=5443" in done.output, done.output
     rules = {call["host"]: call["args"]["rules"] for call in done.of("host_firewall")}
     assert "tcp dport { 2200, 2222 } accept" in rules["m1"]
     assert "tcp dport { 22 } accept" in rules["192.0.2.21"]
@@ -96,7 +100,6 @@ def test_the_firewall_and_the_smoke_test_get_every_nodes_addresses(tmp_path: Pat
             "elements = { 10.66.0.11, 192.0.2.11, 192.0.2.21, 203.0.113.7 }",
             "udp dport { 7777, 7946 } accept",
             "ip saddr 192.0.2.7 tcp dport 9100 accept",
-            "ct original proto-dst { 5443 } drop",
         ):
             assert words in text, text
 
