@@ -56,8 +56,12 @@ _SCRIPT_TEXT = """\
 set -eu
 PATH=$PATH:/usr/sbin:/sbin
 jump="PREROUTING -m addrtype --dst-type LOCAL -j {chain}"
-programs=iptables
-[ ! -e /proc/net/if_inet6 ] || programs="iptables ip6tables"
+
+# The kernel may load IPv6 at any time.
+programs() {{
+  echo iptables
+  [ ! -e /proc/net/if_inet6 ] || echo ip6tables
+}}
 
 rules_of_iptables() {{
   echo '{rules4}'
@@ -68,13 +72,13 @@ rules_of_ip6tables() {{
 }}
 
 if [ "$1" = load ]; then
-  for program in $programs; do
+  for program in $(programs); do
     "rules_of_$program" | "$program-restore" --wait --noflush
     $program --wait -t mangle -C $jump 2>/dev/null || $program --wait -t mangle -I $jump
   done
 else
   while sleep {seconds}; do
-    for program in $programs; do
+    for program in $(programs); do
       $program --wait -t mangle -C $jump
     done
   done

@@ -158,3 +158,14 @@ def test_a_stranger_reaches_all_other_ports_and_a_node_reaches_all(network, vers
     assert network.reached(NODE, version) == CLOSED | OTHERS
     jumps = network.run(network.host, program, "-t", "mangle", "-S", "PREROUTING")
     assert jumps.count(closed_ports.CHAIN) == 1
+
+
+@pytest.mark.parametrize("program", ["iptables", "ip6tables"])
+def test_the_watch_lasts_until_the_rules_are_removed(network, monkeypatch, program):
+    monkeypatch.setattr(closed_ports, "WATCH_SECONDS", 0.1)
+    script = RULES.files()[closed_ports.SCRIPT]
+    watch = ("sh", "-c", 'timeout "$1" sh -c "$0" sh watch; echo $?', script)
+    network.load(RULES)
+    assert network.run(network.host, *watch, "1") == "124\n"
+    network.run(network.host, program, "-t", "mangle", "-F")
+    assert network.run(network.host, *watch, "30") == "1\n"
