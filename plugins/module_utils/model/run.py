@@ -85,12 +85,11 @@ def folders(values: Values, here: str, inventory_dir: str) -> Folders:
     name = stem if os.path.isfile(source) and stem not in ("hosts", "inventory") else earlier
     own = path_of(here, values.get("credentials_dir", f"{beside}/credentials/{name}"))
     shared = "" if "credentials_dir" in values else f"{beside}/credentials/{earlier}"
-    in_use = str(values.get("survey_credentials_plan", {}).get("folder", own))
     return Folders(
-        credentials=in_use,
+        credentials=str(values.get("survey_credentials_plan", {}).get("folder", own)),
         own_credentials=own,
         earlier_credentials=shared,
-        stored_credentials=shared if os.path.isdir(shared) and not os.path.isdir(own) else in_use,
+        stored_credentials=shared if os.path.isdir(shared) and not os.path.isdir(own) else own,
         backups=f"{beside}/backups/{name}",
     )
 
