@@ -8,7 +8,7 @@
 
 # One node after the other, so that each image is pushed once.
 - name: Push the nodes' copies
-  monsterstack.swarm._registry_refill: &refill
+  monsterstack.swarm._registry_refill:
     images: "{{ __needed.images }}"
     exact: "{{ __needed.exact }}"
     address: "{{ __run.registry }}"
@@ -35,9 +35,11 @@
 
     - name: Look up the new images
       monsterstack.swarm._registry_refill:
-        <<: *refill
         images: "{{ __followed.rebuilds }}"
         rebuilt: true
+        address: "{{ __run.registry }}"
+        username: "{{ __every_login[-1].username }}"
+        password: "{{ __every_login[-1].password }}"
       register: __built
 
     - name: Record the new images' digests

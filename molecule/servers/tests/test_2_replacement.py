@@ -75,14 +75,11 @@ def timers_on(node):
     return {line.split()[0] for line in listed.splitlines()}
 
 
-def release_an_image_that_one_node_has(shop):
-    """The rollback's image of `files` is that of `web` too, so other nodes have it by that name."""
-    shop.write("page.txt", f"{time.time()}\n")
-    with shop.editing("compose.yml") as document:
-        web, files = (document["services"][name] for name in ("web", "files"))
-        files["build"] = {**web["build"], "labels": {"role": "files"}}
-    shop.commit("Give the uploads an image of their own")
-    shop.succeed("deploy")
+def holders_of(service):
+    """Return the nodes that have the service's image, under any name."""
+    digest = cluster().service(service)["TaskTemplate"]["ContainerSpec"]["Image"].partition("@")[2]
+    listing = "docker images --all --digests --no-trunc --format '{{.ID}} {{.Digest}}'"
+    return [node for node in cluster().nodes if digest in node.run(listing)]
 
 
 def make_primary(shop, node):
@@ -94,13 +91,24 @@ def make_primary(shop, node):
     assert postgres.primary() == node
 
 
+def test_a_pinned_services_own_image_is_only_on_its_node(shop):
+    """The rollback's image of `files` is that of `web` too, so other nodes have it by that name."""
+    shop.write("page.txt", f"{time.time()}\n")
+    with shop.editing("compose.yml") as document:
+        web, files = (document["services"][name] for name in ("web", "files"))
+        files["build"] = {**web["build"], "labels": {"role": "files"}}
+    shop.commit("Give the uploads an image of their own")
+    shop.succeed("deploy")
+    assert holders_of("shop_files") == [node_of("shop_files")]
+
+
 def test_one_command_brings_back_the_registry_the_uploads_and_the_third_member(shop):
-    release_an_image_that_one_node_has(shop)
     victim = node_of("registry")
     assert node_of("shop_files") == victim
     make_primary(shop, victim)
     witness, timers = postgres.others(victim)[0], timers_on(victim)
     old_id = victim.run("docker info --format {{.Swarm.NodeID}}").strip()
+    needs_a_build = holders_of("shop_files") == [victim]
     shop.upload()
     backed_up = shop.uploads()
     shop.succeed("volume", "backup")
@@ -137,7 +145,7 @@ def test_one_command_brings_back_the_registry_the_uploads_and_the_third_member(s
     postgres.wait_for_members()
     assert "swarm-backup@backup.timer" in timers
     assert timers_on(victim) == timers
-    assert "builds it again" in run.output
+    assert ("builds it again" in run.output) == needs_a_build
     assert "shop_uploads is back as of" in run.output
     assert f"the record of {shop.domain} for {victim.name}" in run.output
 
