@@ -116,6 +116,8 @@ class Shop(OnServer, growth.Shop):
     def set_up(self):
         self.create()
         self.init(self.server)
+        with (self.folder / ".dockerignore").open("a") as file:
+            file.write(".env\n")  # version 1.1.0 would copy it into the image
         shutil.copytree(SUITE / "shop", self.folder, dirs_exist_ok=True)
         definition = "stacks/shop/definition.yml"
         self.edit(
