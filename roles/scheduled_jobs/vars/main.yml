@@ -59,3 +59,8 @@ __scheduled_jobs_program_files: "{{ [__scheduled_jobs_folder ~ '/swarm_jobs/']
   | product(__scheduled_jobs_sources) | map('join') | list }}"
 __scheduled_jobs_texts: "{{ query('ansible.builtin.file', *__scheduled_jobs_origins, rstrip=false) }}"
 __scheduled_jobs_digest: "{{ __scheduled_jobs_texts | join | hash('sha256') }}"
+__scheduled_jobs_is_due: "{{ not scheduled_jobs_host_info.job_timer
+  or 'swarm-jobs.timer' in scheduled_jobs_host_info.stopped_units | default([])
+  or (__scheduled_jobs_folder ~ '/repair-endpoints' in scheduled_jobs_host_info.files) != scheduled_jobs_repair_endpoints | bool
+  or scheduled_jobs_host_info.files.get(__scheduled_jobs_folder ~ '/installed') != __scheduled_jobs_digest | hash('sha256')
+  or scheduled_jobs_host_info.files.get(__scheduled_jobs_folder ~ '/logins.json') != scheduled_jobs_logins | to_json | hash('sha256') }}"
