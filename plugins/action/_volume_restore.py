@@ -20,7 +20,7 @@ class ActionModule(printing.Speaking):
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
         args = self._task.args
-        is_staging = self._task.action.endswith("_volume_restore") and args["state"] == "staged"
+        is_staging = self._task.action.endswith("_volume_restore") and args.get("state") == "staged"
         if is_staging and any(volume.get("file") for volume in args["volumes"]):
             args["program"] = zipped_program()
         with progress.following(self, task_vars, f"{printing.machine(self, task_vars or {})}: "):

@@ -160,8 +160,9 @@ class TestServices:
         assert re.search(r":[\w.]+@sha256:[0-9a-f]{64}$", image)
         for node, container in cluster().containers(f"monsterstack_{name}"):
             found = node.docker(f"inspect {container}")[0]
-            digests = node.docker(f"image inspect {found['Image']}")[0]["RepoDigests"]
-            assert image.rpartition("@")[2] in " ".join(digests)
+            pulled = node.docker(f"image inspect {found['Image']}")[0]
+            # In the containerd store, an image's ID is its digest.
+            assert image.rpartition("@")[2] in " ".join([pulled["Id"], *pulled["RepoDigests"]])
 
     def test_redis_is_pinned_to_the_node_with_its_volume(self) -> None:
         labelled = [

@@ -247,7 +247,7 @@ def test_retired_images_are_removed_only_from_nodes_that_have_them(tmp_path: Pat
     answers: Answers = {f"{OURS}._release_clean_up": [({}, {"changed": True})]}
     nodes = {"m1": ["reg/web@new"], "w1": ["reg/web@old", "redis@mine"], "w2": []}
     record = {"retired": ["reg/web@old", "reg/web@older"]}
-    inputs = {"build": {}, "build_args": {}}
+    inputs = {"name": "shop", "build": {}, "build_args": {}}
     summary = {"record": record, "inputs": inputs, "nodes": list(nodes), "summary": {}}
     tasks = [
         {"ansible.builtin.add_host": {"name": "m1", "groups": ["swarm_primary"]}},
