@@ -7,6 +7,8 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _closed_ports
 short_description: "[PRIVATE] Close Swarm's ports to everybody but the nodes"
+description:
+  - The rules load before Docker starts, and close nothing else.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private
 options:

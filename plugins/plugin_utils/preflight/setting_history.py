@@ -48,12 +48,15 @@ class Setting:
 
 def histories_of(loader: DataLoader, source: Path) -> list[SettingHistory]:
     """Return the history of a source, and one for each link in it: git stores only the link."""
-    histories, seen = [SettingHistory(loader, source)], {source.absolute()}
-    for history in histories:
+    histories = []
+    unread, seen = [SettingHistory(loader, source)], {source.absolute()}
+    while unread:
+        history = unread.pop(0)
+        histories.append(history)
         for name, target in history.links():
             if target not in seen:
                 seen.add(target)
-                histories.append(SettingHistory(loader, target, name))
+                unread.append(SettingHistory(loader, target, name))
     return histories
 
 

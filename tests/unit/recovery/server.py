@@ -21,7 +21,7 @@ from tests.unit.stand_ins import OURS, PROJECT, Stage
 
 REAL = ("_recovery_state", "_recovery_data", "_volume_restore", "_volume_backup_info")
 PLAYS = ("Run preflight", "Check each of several stacks", "Release the stacks")
-STACKS = ["shop", {"name": "staging", "from": "shop"}, "edge", "postgres"]
+STACKS = ("shop", {"name": "staging", "from": "shop"}, "edge", "postgres")
 NODE = {
     "ID": "id",
     "Spec": {"Role": "manager", "Availability": "active"},
@@ -210,7 +210,7 @@ class Server:
             "registry_password": "p" * 32,
             "stack_who": "ann",
             "stack_dir": str(self.folder / "manager"),
-            "stacks": stacks,
+            "stacks": list(stacks),
             "stacks_dir": str(self.folder / "stacks"),
             "swarm_repair_endpoints": False,  # the stand-in has no systemd for its timer
             "volume_backup_repository": "/backups",

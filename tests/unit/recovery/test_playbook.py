@@ -7,7 +7,6 @@ from dataclasses import asdict
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import recovery_record
-from tests.unit.mock_engine import engine  # noqa: F401 (a fixture)
 from tests.unit.recovery.server import Server, snapshot, steps
 from tests.unit.stand_ins import role
 
@@ -23,7 +22,7 @@ SNAPSHOTS = [
 
 
 @pytest.fixture
-def server(tmp_path, engine):  # noqa: F811
+def server(tmp_path, engine):
     return Server(tmp_path, engine, SNAPSHOTS)
 
 
@@ -94,7 +93,7 @@ def test_another_snapshot_replaces_the_data_of_a_stack_whose_release_has_failed(
     assert aside.read_text() == "damaged"
 
 
-def test_a_second_stack_leaves_a_live_volume_of_the_first_alone(tmp_path, engine):  # noqa: F811
+def test_a_second_stack_leaves_a_live_volume_of_the_first_alone(tmp_path, engine):
     shared = {"staging": {"external": True, "name": "shop_data"}}
     server = Server(tmp_path, engine, SNAPSHOTS[:2], shared)
     others = ["edge", "postgres", "shop"]

@@ -1,4 +1,0 @@
----
-services:
-  admin:
-    ports: !reset []
