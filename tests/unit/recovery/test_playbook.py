@@ -7,9 +7,11 @@ from dataclasses import asdict
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import recovery_record
+from tests.unit.mock_engine import engine
 from tests.unit.recovery.server import Server, snapshot, steps
 from tests.unit.stand_ins import role
 
+__all__ = ["engine"]
 pytestmark = pytest.mark.extended
 
 DAY = 86400

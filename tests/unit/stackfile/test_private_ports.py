@@ -1,6 +1,7 @@
 """A release withholds private ports, and no port opens or closes unnoticed."""
 
 import re
+import shutil
 from pathlib import Path
 
 import pytest
@@ -121,8 +122,11 @@ def test_the_password_of_a_database_with_a_port_is_reported():
     assert (finding.rule, "POSTGRES_PASSWORD" in finding.problem) == ("secret-known", True)
 
 
-def test_a_later_stack_file_closes_a_port_with_reset():
-    folder, files = "compose_cases/reset-ports", ["docker-stack.yml", "production.yml"]
+def test_a_later_stack_file_closes_a_port_with_reset(tmp_path):
+    case = Path(__file__).parents[1] / "compose_cases/reset-ports"
+    folder = shutil.copytree(case, tmp_path / "shop")
+    (folder / "production.yml").write_text("services:\n  admin:\n    ports: !reset []\n")
+    files = ["docker-stack.yml", "production.yml"]
     assert published(released_case(folder, files=files[:1])) == [9000]
     assert published(released_case(folder, files=files)) == []
 
