@@ -19,8 +19,8 @@ from ..runtime.variables import Variables
 
 PREFIX = "stack_"
 RESOLVED = "stack_resolved_config"
-# The role release sets these inputs where it calls the role stack.
-OVERRIDABLE = ("cluster", "images", "lint_rules")
+# The role release sets these inputs where it calls the role stack, and volume_keep.yml sets `kept`.
+OVERRIDABLE = ("cluster", "images", "kept", "lint_rules")
 
 
 class RoleInputs:
