@@ -202,9 +202,7 @@ class ActionModule(ControllerAction):
     def _release(self, plan: Plan, skipped: Sequence[str]) -> bool:
         kept = KeptData(plan.moved, plan.services, plan.moves, list(map(asdict, plan.merges)))
         inputs: dict[str, Any] = {"stack_kept": asdict(kept), "stack_copied_paths": plan.copied}
-        # A running stack needs the edited sources only for a changed path.
-        is_moved = plan.moves or self._word("to_folder")
-        builds = bool(is_moved or self._word("tag") or plan.is_first_release)
+        builds = self._builds(plan)
         # The running images lack the other dropped folders already.
         passed = [*skipped, *([] if builds else [CERTAIN])]
         return further_run.run(
@@ -231,6 +229,13 @@ class ActionModule(ControllerAction):
             )
         kept = ", ".join(merge.volume for merge in plan.merges)
         lines = [f"stack {self._stack}: the data is in {kept}."] if kept else []
-        return printing.say(
-            self._display, [*lines, "Commit the changed files: every later deploy needs them."]
-        )
+        lines.append("Commit the changed files: every later deploy needs them.")
+        if not self._builds(plan):
+            command = f"ansible-playbook rolling_update.yml -e stack={self._stack}"
+            lines.append(f"The images are the same. To release edited sources, run: {command}")
+        return printing.say(self._display, lines)
+
+    def _builds(self, plan: Plan) -> bool:
+        """A running stack needs the edited sources only for a changed path."""
+        is_moved = plan.moves or self._word("to_folder")
+        return bool(is_moved or self._word("tag") or plan.is_first_release)

@@ -213,6 +213,14 @@ def test_no_variable_overrides_the_resolved_configuration(tmp_path):
     assert_as_recorded("inputs", seen, tmp_path)
 
 
+def test_the_copies_of_volume_keep_reach_its_release(tmp_path):
+    """Without them, the release replaces the tasks and leaves the new volume empty."""
+    kept = {"service": "", "services": ["web"], "copies": [{"volume": "shop_data"}]}
+    done = release(tmp_path, "rolling_update.yml", stack_kept=kept)
+    assert "Keep data | Find the node of each volume" in done.output, done.output
+    assert not done.of("docker_stack")  # the stand-ins have no such copy, so the release ends there
+
+
 @pytest.mark.extended
 def test_the_lint_plans_with_images_that_have_no_digest_yet(tmp_path):
     """The role release overrides stack_images where it calls the role stack."""
