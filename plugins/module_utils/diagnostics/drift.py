@@ -27,7 +27,7 @@ from ..model.findings import Finding, warning
 from ..records import history
 from ..records.migration import read_migrated
 from ..records.stored import IMAGE_LABEL, Record, current_record
-from ..release import deployable, spec_diff
+from ..release import deployable, halt, spec_diff
 from ..stackfile import compose, mounts, relay
 from ..stackfile.compose_values import ComposeError
 
@@ -44,6 +44,7 @@ class Kind(Enum):
     CHANGED = "changed"
     REMOVED = "removed"
     ADDED = "added"
+    HALTED = "halted"  # by volume_keep.yml
 
 
 @dataclass(frozen=True)
@@ -67,6 +68,8 @@ class Drift:
 
     @property
     def problem(self) -> str:
+        if self.kind is Kind.HALTED:
+            return "it was stopped to copy its data into a volume, and that command did not finish"
         how = "by hand, or by a release that did not finish," if self.deployed else "by hand"
         text = f"it was {self.kind.value} {how} since release {self.release}"
         more = len(self.differences) - MOST_SHOWN
@@ -75,6 +78,9 @@ class Drift:
 
     @property
     def remedy(self) -> str:
+        if self.kind is Kind.HALTED:
+            options = f"-e stack={self.stack} -e service={self.service}"
+            return f"Repeat it with the same options: {halt.COMMAND} {options}"
         keep = "write it into the stack's files first"
         if self.keys == ["deploy.replicas"] and not self.stopped:
             keep = "set the number with playbooks/scale.yml"
@@ -194,6 +200,9 @@ class _Release:
         for name in released - set(running):
             yield made(name, Kind.REMOVED)
         for name, service in running.items():
+            if stopped.is_halted(service["Spec"]):
+                yield made(name, Kind.HALTED)
+                continue
             spec = restores.released(stopped.started(service["Spec"]))
             (state,) = history.running_state([{**service, "Spec": spec}], stack).values()
             # Unlike `docker service update`, `docker stack deploy` writes the image to this label.

@@ -220,6 +220,13 @@ def test_the_remedy_for_drift_in_a_stopped_stack_names_start_yml():
     assert "start.yml" in stack.found()[0].remedy
 
 
+def test_the_remedy_for_an_unfinished_volume_keep_repeats_it():
+    stack = Stack()
+    stack.through(lambda spec: stopped.constrained(spec, [stopped.HALTED]))
+    assert all("volume_keep.yml" in drift.remedy for drift in stack.found())
+    assert "did not finish" in stack.found()[0].problem
+
+
 def test_the_relay_that_a_rollback_keeps_is_no_drift():
     old = test_isolation.stack(web=test_isolation.routed("web"))
 
