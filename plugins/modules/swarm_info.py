@@ -153,8 +153,8 @@ releases:
 drift:
   description:
     - The services that differ from the last good release of their stack, with C(stack),
-      C(service), C(kind) (changed, removed, added or halted), the number of the C(release), C(problem) and
-      C(remedy).
+      C(service), C(kind) (changed, removed, added or halted), the number of the C(release),
+      C(problem) and C(remedy).
     - C(differences) has a line for each of C(keys), without values that may be secret.
     - A stack that is locked is left out.
   returned: with O(drift=true), if the manager answers
