@@ -13,7 +13,6 @@ import contextlib
 import re
 import statistics
 from collections.abc import Iterator
-from functools import partial
 
 from benchmarks.suite_lab import use_lab
 from tests.machines import postgres, servers
@@ -29,14 +28,18 @@ SERVER = (
 )
 
 
+def remove_network(manager: Node, name: str) -> None:
+    """Remove a network once its tasks have left, which takes a moment."""
+    until(lambda: bool(manager.run(f"docker network rm {name}")), 60)
+
+
 @contextlib.contextmanager
 def pair(server: Node, client: Node) -> Iterator[None]:
     """Run a service on each node. On each network, the server has the network's kind as name."""
     with contextlib.ExitStack() as removals:
         for kind, option in NETWORKS.items():
             server.run(f"docker network create --driver overlay {option} {NAME}_{kind}")
-            removal = partial(server.run, f"docker network rm {NAME}_{kind}")
-            removals.callback(until, removal, 60)  # the tasks leave with a delay
+            removals.callback(remove_network, server, f"{NAME}_{kind}")
         for node, script in ((server, SERVER), (client, "exec sleep 7200")):
             name, alias = f"{NAME}_{node.name}", ",alias={}" if node == server else ""
             options = [f"--network name={NAME}_{kind}{alias.format(kind)}" for kind in NETWORKS]

@@ -25,7 +25,7 @@ DEFINITION, OVERRIDE = "stacks/shop/definition.yml", "stacks/shop/compose.server
 SET_UP = HOME / "set-up"  # exists once the set-up has ended
 
 
-def database_image():
+def database_image() -> str:
     """Return the image that has Python with psycopg2, and pgbench."""
     return f"{growth.mirror()}/debian-patroni:17"
 
