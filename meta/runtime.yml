@@ -40,34 +40,34 @@ action_groups:
     - _volume_probe
     - _volume_restore
     - _volume_services
-    - cis_checks
-    - engine_start
-    - host_info
-    - image_info
-    - job_absent
-    - node_archive
-    - node_checkup
-    - node_drain
-    - registry_login_info
-    - service_logins
-    - service_restart
-    - service_spread
-    - stack_absent
-    - stack_adoption
-    - stack_lint
-    - stack_lock
-    - stack_logs_info
-    - stack_release
-    - stack_secrets
-    - stack_state
+    - _cis_checks
+    - _engine_start
+    - _host_info
+    - _image_info
+    - _job_absent
+    - _node_archive
+    - _node_checkup
+    - _node_drain
+    - _registry_login_info
+    - _service_logins
+    - _service_restart
+    - _service_spread
+    - _stack_absent
+    - _stack_adoption
+    - _stack_lint
+    - _stack_lock
+    - _stack_logs_info
+    - _stack_release
+    - _stack_secrets
+    - _stack_state
     - stack_verdict
-    - swarm_ca
-    - swarm_info
-    - swarm_members
-    - swarm_nodes
-    - swarm_settings
-    - swarm_twins
-    - swarm_unlock
+    - _swarm_ca
+    - _swarm_info
+    - _swarm_members
+    - _swarm_nodes
+    - _swarm_settings
+    - _swarm_twins
+    - _swarm_unlock
 
 # Modules without an action of their own share one. _print_failure prints why the module fails. _volume_restore also
 # prints its events. service_spread also renews the run's locks, and prints the lines of the result.
@@ -106,7 +106,7 @@ plugin_routing:
     registry_login_info:
       action_plugin: monsterstack.swarm._print_failure
     job_absent:
-      action_plugin: monsterstack.swarm.service_spread
+      action_plugin: monsterstack.swarm._service_spread
     _kernel_settings:
       action_plugin: monsterstack.swarm._print_failure
     _node_certificate:
@@ -116,9 +116,9 @@ plugin_routing:
     service_logins:
       action_plugin: monsterstack.swarm._print_failure
     _stack_spread:
-      action_plugin: monsterstack.swarm.service_spread
+      action_plugin: monsterstack.swarm._service_spread
     service_restart:
-      action_plugin: monsterstack.swarm.service_spread
+      action_plugin: monsterstack.swarm._service_spread
     stack_adoption:
       action_plugin: monsterstack.swarm._print_failure
     stack_logs_info:
@@ -126,7 +126,7 @@ plugin_routing:
     stack_secrets:
       action_plugin: monsterstack.swarm._print_failure
     stack_state:
-      action_plugin: monsterstack.swarm.service_spread
+      action_plugin: monsterstack.swarm._service_spread
     swarm_info:
       action_plugin: monsterstack.swarm._print_failure
     swarm_nodes:
@@ -140,7 +140,7 @@ plugin_routing:
     _task_stats_info:
       action_plugin: monsterstack.swarm._print_failure
     _registry_prune:
-      action_plugin: monsterstack.swarm.service_spread
+      action_plugin: monsterstack.swarm._service_spread
     _volume_backup:
       action_plugin: monsterstack.swarm._volume_restore
     _volume_backup_info:
@@ -150,13 +150,13 @@ plugin_routing:
     _database_handover:
       action_plugin: monsterstack.swarm._print_failure
     _database_reopen:
-      action_plugin: monsterstack.swarm.service_spread
+      action_plugin: monsterstack.swarm._service_spread
     _database_copy:
-      action_plugin: monsterstack.swarm.service_spread
+      action_plugin: monsterstack.swarm._service_spread
     _volume_keep:
-      action_plugin: monsterstack.swarm.service_spread
+      action_plugin: monsterstack.swarm._service_spread
     _volume_services:
-      action_plugin: monsterstack.swarm.service_spread
+      action_plugin: monsterstack.swarm._service_spread
     _project_owners:
       action_plugin: monsterstack.swarm._print_failure
     _stack_hold:
@@ -164,7 +164,7 @@ plugin_routing:
     _stack_workers:
       action_plugin: monsterstack.swarm._print_failure
     _stack_obstacles:
-      action_plugin: monsterstack.swarm.service_spread
+      action_plugin: monsterstack.swarm._service_spread
     _scheduled_jobs:
       action_plugin: monsterstack.swarm._print_failure
     _stack_data:

@@ -76,7 +76,7 @@
       when: __setup.vault | length > 0
 
     - name: Unlock the cluster
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         scope: cluster
         state: released
       delegate_to: "{{ survey_plan.primary }}"

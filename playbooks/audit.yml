@@ -12,7 +12,7 @@
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Audit the engine, its files and the running containers
-      monsterstack.swarm.cis_checks:
+      monsterstack.swarm._cis_checks:
       register: __cis_checks
 
 - name: Report the audit
@@ -21,7 +21,7 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Report the results
-      monsterstack.swarm.cis_report:
+      monsterstack.swarm._cis_report:
         nodes: "{{ __nodes }}"
         exceptions: "{{ hostvars[__nodes | first].audit_exceptions | default({}) }}"
         file: "{{ [__run.here, table | default('artifacts/cis.md') | expanduser] | path_join }}"

@@ -14,14 +14,14 @@
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Gather facts
-      monsterstack.swarm.host_info:
+      monsterstack.swarm._host_info:
         services: true
         scan_within: 15
         scan_ended: true
       register: survey_host
 
     - name: Read the swarm from every manager
-      monsterstack.swarm.swarm_info:
+      monsterstack.swarm._swarm_info:
         drift: true
         routes: {ca: "{{ lookup('monsterstack.swarm._edge_trust') }}"}
         neighbours: true
@@ -31,7 +31,7 @@
       when: inventory_hostname in __managers and survey_host.engine.running
 
     - name: Test the registry logins
-      monsterstack.swarm.registry_login_info:
+      monsterstack.swarm._registry_login_info:
         logins: "{{ __registries_tried }}"
       register: __registry_logins
       when: inventory_hostname in __managers and survey_host.engine.running and __registries_tried | length > 0
@@ -49,7 +49,7 @@
       vars:
         swarm_host_info: "{{ survey_host }}"
         swarm_managers: "{{ __managers }}"
-        swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
+        swarm_node_addresses: "{{ hostvars | monsterstack.swarm._node_addresses(__nodes) }}"
 
     - name: Query the members of PostgreSQL
       ansible.builtin.import_tasks: tasks/postgres_status.yml
@@ -68,7 +68,7 @@
       register: __preflight_report
 
     - name: Check the registries for newer images
-      monsterstack.swarm.image_info:
+      monsterstack.swarm._image_info:
         references: "{{ __preflight_report.images | map(attribute='reference') | unique }}"
         logins: "{{ __registries_tried }}"
         within: 10
@@ -81,10 +81,10 @@
       when: __preflight_report.images | length > 0 and __responding | length > 0
 
     - name: Print the findings
-      monsterstack.swarm.doctor:
+      monsterstack.swarm._doctor:
         managers: "{{ __managers }}"
         workers: "{{ __workers }}"
-        data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(__nodes) }}"
+        data_port: "{{ hostvars | monsterstack.swarm._swarm_data_port(__nodes) }}"
         shared: "{{ __run.virtual_addresses }}"
         preflight: "{{ __preflight_report.findings }}"
         report: "{{ [__run.here, report | default('artifacts/doctor.json') | expanduser] | path_join }}"

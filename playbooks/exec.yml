@@ -51,7 +51,7 @@
           - docker exec "$1" sh -c "$2" > >(iconv -c -f UTF-8 -t UTF-8) 2> >(iconv -c -f UTF-8 -t UTF-8 >&2)
           - exec
           - "{{ __tasks_here.containers[0].Id }}"
-          - "{{ lookup('monsterstack.swarm.typed_phrase', 'cmd') }}"
+          - "{{ lookup('monsterstack.swarm._typed_phrase', 'cmd') }}"
         expand_argument_vars: false
       register: __ran
       changed_when: true

@@ -11,4 +11,4 @@
   tasks:
     - name: Print the playbooks and their extra variables
       monsterstack.swarm.say:
-        lines: "{{ query('monsterstack.swarm.explained', playbook | default('')) }}"
+        lines: "{{ query('monsterstack.swarm._explained', playbook | default('')) }}"

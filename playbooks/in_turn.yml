@@ -23,7 +23,7 @@
   vars:
     __through: "{{ ([survey_plan.primary] + (__managers | select('in', survey_plan.already)))
       | reject('equalto', inventory_hostname) | first | default(inventory_hostname) }}"
-    __own_addresses: "{{ (hostvars | monsterstack.swarm.node_addresses([inventory_hostname], known_to=__run.asked_by)).values() | list }}"
+    __own_addresses: "{{ (hostvars | monsterstack.swarm._node_addresses([inventory_hostname], known_to=__run.asked_by)).values() | list }}"
     # The next node's probe comes through this one, so without a smoke test the probe's own page has to respond first.
     __checks: "{{ __inputs.smoke[:1] or ([{'name': 'the probe', 'path': '/'} | combine(__inputs.probe)] if __inputs.probe is not none else []) }}"
     __has_page: "{{ hostvars[__through].survey_host.stacks[__stack] is defined and __stack not in __cluster.stopped }}"
@@ -37,7 +37,7 @@
       node_turn_id: "{{ survey_plan.node_ids[inventory_hostname] }}"
       node_turn_through: "{{ __through }}"
       node_turn_force: "{{ __force }}"
-      node_turn_probe: "{{ __endpoint.wanted_probe | monsterstack.swarm.probe_part(inventory_hostname, without=__own_addresses) }}"
+      node_turn_probe: "{{ __endpoint.wanted_probe | monsterstack.swarm._probe_part(inventory_hostname, without=__own_addresses) }}"
       # A host that stays on: where the only manager has its turn, any other node.
       node_turn_probe_through: "{{ ([__through] + __present) | reject('equalto', inventory_hostname) | first | default(inventory_hostname) }}"
       node_turn_fail_on_loss: "{{ __run.fail_on_loss }}"
@@ -45,7 +45,7 @@
       node_turn_smoke: "{{ {'asked_from': __run.asked_from, 'checks': __checks,
         'port': 0 if __endpoint.host_mode else __inputs.port,
         'addresses': __own_addresses,
-        'inside': (hostvars | monsterstack.swarm.node_addresses([inventory_hostname], known_to='nodes')).values() | list,
+        'inside': (hostvars | monsterstack.swarm._node_addresses([inventory_hostname], known_to='nodes')).values() | list,
         'edge': __endpoint.edge | combine({'addresses': __own_addresses})
         if __endpoint.edge and inventory_hostname in __cluster.edge_addresses else none}
         if __checks | length > 0 and __has_page else {} }}"

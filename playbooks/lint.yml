@@ -36,7 +36,7 @@
       when: render is defined
 
     - name: Lint
-      monsterstack.swarm.stack_lint:
+      monsterstack.swarm._stack_lint:
         inventory: true
         stack: "{{ __stack }}"
         compose: "{{ __compose_draft }}"

@@ -13,7 +13,7 @@
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Read the locks
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         state: read
       register: __locks
 
@@ -34,7 +34,7 @@
         lines: "{{ __locks.lines | default(['No manager responds. playbooks/doctor.yml shows the cause.']) or ['Nobody has a lock.'] }}"
 
     - name: Free the lock
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         state: freed
         name: "{{ release_lock }}"
         force: "{{ force | default(false) | bool }}"

@@ -16,11 +16,11 @@
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Read the stack's logs
-      monsterstack.swarm.stack_logs_info:
+      monsterstack.swarm._stack_logs_info:
         stack: "{{ __stack }}"
         service: "{{ service | default('') }}"
         since: "{{ since | default(omit) }}"
-        grep: "{{ lookup('monsterstack.swarm.typed_phrase', 'grep') }}"
+        grep: "{{ lookup('monsterstack.swarm._typed_phrase', 'grep') }}"
         lines: "{{ lines | default(200) }}"
       vars:
         __skip_unreachable: true
@@ -36,4 +36,4 @@
         refuse: "{{ __nodes | map('extract', hostvars) | selectattr('__stack_logs.lines', 'defined')
           | map(attribute='__stack_logs.exists', default=true) | select | length == 0 }}"
         quoted: true
-        lines: "{{ hostvars | monsterstack.swarm.merged_logs(__nodes, lines | default(200), service | default('')) }}"
+        lines: "{{ hostvars | monsterstack.swarm._merged_logs(__nodes, lines | default(200), service | default('')) }}"

@@ -52,7 +52,7 @@
   roles:
     - role: monsterstack.swarm.guard
       guard_cluster: true
-      guard_probe: "{{ __endpoint.wanted_probe | monsterstack.swarm.probe_part('rebalance') }}"
+      guard_probe: "{{ __endpoint.wanted_probe | monsterstack.swarm._probe_part('rebalance') }}"
       guard_work: {name: monsterstack.swarm.stack, tasks_from: spread.yml}
       guard_refusal: "{{ 'The tasks are spread, but %s requests failed (fail_on_loss).' if __run.fail_on_loss else '' }}"
       vars:

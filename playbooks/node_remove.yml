@@ -39,7 +39,7 @@
   roles:
     - role: monsterstack.swarm.guard
       guard_cluster: true
-      guard_probe: "{{ __endpoint.wanted_probe | monsterstack.swarm.probe_part('remove', without=__leaving) }}"
+      guard_probe: "{{ __endpoint.wanted_probe | monsterstack.swarm._probe_part('remove', without=__leaving) }}"
       guard_work: "{{ playbook_dir }}/tasks/remove.yml"
       guard_refusal: "{{ 'The node is removed, but %s requests failed (fail_on_loss).' if __run.fail_on_loss else '' }}"
   post_tasks:

@@ -11,7 +11,7 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Connect to each node once
-      monsterstack.swarm.availability_probe:
+      monsterstack.swarm._availability_probe:
         state: scanned
         probe: "{{ __probe }}"
       register: __scanned
@@ -46,7 +46,7 @@
       | selectattr('survey_host.swarm.state', 'equalto', 'active') | map(attribute='inventory_hostname') | first | default('localhost') }}"
   tasks:
     - name: Send requests until the time is over
-      monsterstack.swarm.availability_probe:
+      monsterstack.swarm._availability_probe:
         state: completed
         probe: "{{ __probe | combine({'duration': duration | default(60) | float}) }}"
         fail_on_loss: "{{ __run.fail_on_loss }}"

@@ -24,7 +24,7 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Reject a split of the cluster, and print the plan
-      monsterstack.swarm.cluster_plan:
+      monsterstack.swarm._cluster_plan:
         managers: "{{ __managers }}"
         workers: "{{ __workers }}"
         survivor: "{{ survivor | default('') }}"

@@ -21,7 +21,7 @@
       when: inventory_hostname in __present
 
     - name: Unlock the cluster
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         scope: cluster
         state: released
       delegate_to: "{{ survey_plan.primary }}"

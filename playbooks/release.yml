@@ -16,7 +16,7 @@
   # The rest of this play passes the resolved configuration to the roles.
   module_defaults:
     # A dry run logs nobody in, and this manager may not have been logged in yet.
-    monsterstack.swarm.image_info: {logins: "{{ __registries_tried }}"}
+    monsterstack.swarm._image_info: {logins: "{{ __registries_tried }}"}
   vars:
     registry_credentials_dir: "{{ credentials_folder }}"
     registry_secret_key: "{{ __secret_key }}"

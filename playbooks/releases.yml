@@ -12,7 +12,7 @@
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Read services and releases
-      monsterstack.swarm.swarm_info:
+      monsterstack.swarm._swarm_info:
       vars:
         __skip_unreachable: true
       register: __swarm_status
@@ -23,6 +23,6 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Print the releases, newest first
-      monsterstack.swarm.status_report:
+      monsterstack.swarm._status_report:
         managers: "{{ __managers }}"
         releases: "{{ __stack }}"

@@ -42,7 +42,7 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Delete the old secrets
-      monsterstack.swarm.renewed_secrets:
+      monsterstack.swarm._renewed_secrets:
         folder: "{{ credentials_folder }}"
         stack: "{{ __stack }}"
         instance: "{{ __instance }}"

@@ -94,7 +94,7 @@
     # This reads every host's facts, so evaluating it on each host would take quadratic time.
     - name: Collect the nodes' addresses
       ansible.builtin.set_fact:
-        __node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes) }}"
+        __node_addresses: "{{ hostvars | monsterstack.swarm._node_addresses(__nodes) }}"
       run_once: true
       tags: [always]
 
@@ -159,7 +159,7 @@
       tags: [stack]
 
     - name: Unlock the cluster
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         scope: cluster
         state: released
       delegate_to: "{{ survey_plan.primary | default(inventory_hostname, true) }}"
@@ -175,7 +175,7 @@
   roles:
     - role: monsterstack.swarm.shared_storage
       tags: [shared_storage]
-      shared_storage_nodes: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes, known_to='nodes') }}"
+      shared_storage_nodes: "{{ hostvars | monsterstack.swarm._node_addresses(__nodes, known_to='nodes') }}"
       shared_storage_host_info: "{{ survey_host | default({}) }}"
       shared_storage_force: "{{ 'shared-storage' in __run.skipped }}"
 

@@ -14,7 +14,7 @@
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Read nodes, services, tasks and releases
-      monsterstack.swarm.swarm_info:
+      monsterstack.swarm._swarm_info:
         drift: true
         routes: {ca: "{{ lookup('monsterstack.swarm._edge_trust') }}"}
       vars:
@@ -27,7 +27,7 @@
 
     # Only where it is typed: some registries count each question as a pull, and some are slow.
     - name: Check the registries for newer images
-      monsterstack.swarm.image_info:
+      monsterstack.swarm._image_info:
         references: "{{ __upstream | map(attribute='image') | zip(__upstream | map(attribute='tag')) | map('join', ':') | unique }}"
         logins: "{{ __registries.logins }}"
         within: 10
@@ -74,7 +74,7 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Print the status and write the status page
-      monsterstack.swarm.status_report:
+      monsterstack.swarm._status_report:
         managers: "{{ __managers }}"
         template: "{{ playbook_dir }}/templates/status.html.j2"
         page: "{{ [__run.here, page | default('artifacts/status.html') | expanduser] | path_join }}"

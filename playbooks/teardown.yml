@@ -16,7 +16,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   module_defaults:
-    monsterstack.swarm.stack_absent:
+    monsterstack.swarm._stack_absent:
       keep_secrets: "{{ __inputs.unread != '' }}"  # only the definition says which of them exist nowhere else
       # A node that was down during an earlier teardown still has that stack's images.
       built: "{{ __nodes | map('extract', hostvars, ['survey_host', 'sources']) | select('defined') | combine | list }}"
@@ -67,7 +67,7 @@
         name: monsterstack.swarm.stack
         tasks_from: remove_data.yml
       module_defaults:
-        monsterstack.swarm.stack_absent:
+        monsterstack.swarm._stack_absent:
           images: "{{ [] if swarm | default(false) | bool else __removed.unused | default([]) | select('in', survey_host.images | default([])) }}"
       vars:
         stack_name: "{{ __stack }}"

@@ -21,7 +21,7 @@
         stack: "{{ __stack }}"
         node: "{{ item }}"
         services: "{{ [service] if service is defined else [] }}"
-        paths: "{{ [lookup('monsterstack.swarm.typed_phrase', 'path')] if path is defined else [] }}"
+        paths: "{{ [lookup('monsterstack.swarm._typed_phrase', 'path')] if path is defined else [] }}"
         to_folder: "{{ to_folder | default('') }}"
       loop: "{{ __present }}"
       delegate_to: "{{ item }}"
@@ -30,7 +30,7 @@
     - name: Plan the volumes
       monsterstack.swarm._project_keep:
         state: planned
-        path: "{{ lookup('monsterstack.swarm.typed_phrase', 'path') if path is defined else '' }}"
+        path: "{{ lookup('monsterstack.swarm._typed_phrase', 'path') if path is defined else '' }}"
         found: "{{ dict(__present | zip(__before.results)) }}"
       register: __planned
 

@@ -41,7 +41,7 @@
       run_once: true
 
     - name: Read the archive
-      monsterstack.swarm.sealed_archive:
+      monsterstack.swarm._sealed_archive:
         <<: *archives
         archives: "{{ archive }}"
         state: read
@@ -79,7 +79,7 @@
       when: __plan.hosts | length > 0
       block:
         - name: Unpack the volumes on the controller
-          monsterstack.swarm.sealed_archive:
+          monsterstack.swarm._sealed_archive:
             <<: *archives
             state: unpacked
             archives: "{{ __opened.archives | map(attribute='path') }}"

@@ -635,7 +635,7 @@ def test_a_playbook_begins_with_the_command_line(playbook: str) -> None:
         first = play["ansible.builtin.import_playbook"]
     (judge,) = load("playbooks/options.yml")
     assert not set(judge) & {"vars_files", "vars", "roles", "pre_tasks"}
-    assert judge["hosts"] == "{{ lookup('monsterstack.swarm.judged_on') }}"
+    assert judge["hosts"] == "{{ lookup('monsterstack.swarm._judged_on') }}"
 
 
 def test_every_word_is_in_the_table() -> None:

@@ -8,7 +8,7 @@
     - name: Hold it
       block:
         - name: Take it
-          monsterstack.swarm.stack_lock:
+          monsterstack.swarm._stack_lock:
             scope: "{{ scope | default('stack') }}"
             stack: "{{ held }}"
             state: taken
@@ -24,7 +24,7 @@
 
       always:
         - name: Give it back
-          monsterstack.swarm.stack_lock:
+          monsterstack.swarm._stack_lock:
             scope: "{{ scope | default('stack') }}"
             stack: "{{ held }}"
             state: released

@@ -9,7 +9,7 @@
       when: __record.lacks_images
 
     - name: Lock the cluster
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         scope: cluster
         state: taken
         wait: "{{ __lock_wait }}"
@@ -18,7 +18,7 @@
       ansible.builtin.import_tasks: dead_data.yml
   always:
     - name: Unlock the cluster
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         scope: cluster
         state: released
 

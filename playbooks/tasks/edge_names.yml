@@ -4,7 +4,7 @@
 - name: With the edge's lock
   block:
     - name: Lock the edge
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         stack: edge
         state: taken
         wait: "{{ [__lock_wait, 180] | max }}"  # another stack may be adding its names
@@ -51,7 +51,7 @@
       when: guard_running.current | default({}, true) | length > 0
   always:
     - name: Unlock the edge
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         stack: edge
         state: released
 

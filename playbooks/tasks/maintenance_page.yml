@@ -17,8 +17,8 @@
     replicas: 0
     endpoint_mode: vip  # without the word Traefik passes the service over
     networks: "{{ ['edge'] if state | bool else omit }}"
-    labels: "{{ __inputs.routes | default({}, true) | monsterstack.swarm.maintenance_page(__stack,
-      message=lookup('monsterstack.swarm.typed_phrase', 'message'), allow=allow | default('') | split(',') | map('trim') | select) }}"
+    labels: "{{ __inputs.routes | default({}, true) | monsterstack.swarm._maintenance_page(__stack,
+      message=lookup('monsterstack.swarm._typed_phrase', 'message'), allow=allow | default('') | split(',') | map('trim') | select) }}"
     state: "{{ 'present' if state | bool else 'absent' }}"
 
 - name: Print what clients get

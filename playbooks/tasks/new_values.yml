@@ -13,7 +13,7 @@
       | selectattr('value.drift', 'contains', 'image') | map(attribute='key'))) | unique }}"
 
 - name: Generate new secrets, and keep the deployed ones
-  monsterstack.swarm.renewed_secrets:
+  monsterstack.swarm._renewed_secrets:
     folder: "{{ credentials_folder }}"
     stack: "{{ __stack }}"
     instance: "{{ __instance }}"

@@ -29,5 +29,5 @@
     tasks_from: forget.yml
   vars:
     swarm_plan: "{{ survey_plan }}"
-    swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(__present | reject('in', __run.named_nodes) | list
+    swarm_nodes: "{{ hostvars | monsterstack.swarm._node_specs(__present | reject('in', __run.named_nodes) | list
       | select('in', survey_plan.already) | list, __cluster.pins) }}"

@@ -31,7 +31,7 @@
   when: __verdict is not skipped
 
 - name: Unlock the cluster
-  monsterstack.swarm.stack_lock:
+  monsterstack.swarm._stack_lock:
     scope: cluster
     state: released
   delegate_to: "{{ survey_plan.primary }}"

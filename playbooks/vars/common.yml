@@ -15,8 +15,8 @@ __workers: "{{ groups['workers'] | default([]) }}"
 __nodes: "{{ __managers + __workers }}"
 
 # The stack that the run is about, and whether it is a further instance of another one.
-__stack: "{{ lookup('monsterstack.swarm.stack_name', 'monsterstack') }}"
-__instance: "{{ __stack != lookup('monsterstack.swarm.stack_file', __stack, folder=true) | basename }}"
+__stack: "{{ lookup('monsterstack.swarm._stack_name', 'monsterstack') }}"
+__instance: "{{ __stack != lookup('monsterstack.swarm._stack_file', __stack, folder=true) | basename }}"
 # The resolved configuration of the run's stacks (plugin_utils/release/stack_inputs.py). It is resolved again under the stack's lock.
 __inputs_all: "{{ survey_inputs.stacks if survey_inputs is defined else lookup('monsterstack.swarm._context', 'stacks') }}"
 __inputs: "{{ __inputs_all[__stack] }}"
@@ -45,7 +45,7 @@ __secret_key: "{{ secret_key if secret_key is defined
   else lookup('monsterstack.swarm.credential', 'secret_key', folder=credentials_folder, length=64, chars=['hexdigits']) }}"
 # Logins at other registries; the last one with that at an external registry.
 registry_logins: "{{ registries | default([], true) }}"
-__registries: "{{ registry_logins | monsterstack.swarm.registry_logins(own=__run.registry) }}"
+__registries: "{{ registry_logins | monsterstack.swarm._registry_logins(own=__run.registry) }}"
 __registries_tried: "{{ lookup('monsterstack.swarm._context', 'logins') }}"
 __every_login: "{{ __registries_tried + ([{'address': __run.registry, 'username': registry_user | default('swarm'),
   'password': registry_password if registry_password is defined

@@ -30,8 +30,8 @@ from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.protections import Protections
 from ..plugin_utils.runtime.vocabulary import COLLECTION
 from ..plugin_utils.stackfile.selection import content_of, read_all, stack_pins
-from . import _survey_steps, cluster_plan, preflight, work_plan
-from .command_line import REGISTRY_VARIABLES
+from . import _cluster_plan, _preflight, _survey_steps, _work_plan
+from ._command_line import REGISTRY_VARIABLES
 
 # The inputs of preflight in site.yml that decide what it checks.
 AS_SITE = {
@@ -52,7 +52,7 @@ IN_A_STACK = ("service ", "network ", "secret ", "config ")
 SPEC: dict[str, Any] = {}
 
 
-class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
+class ActionModule(_survey_steps.ActionModule, _work_plan.ActionModule):
     """Runs the steps of site.yml's preflight, and collects what they would print or reject."""
 
     def run(
@@ -110,13 +110,13 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
         return all(one.level != Level.ERROR for one in self._findings[known:])
 
     def _call(self, action: ModuleType, **args: Any) -> dict[str, Any]:
-        if action is cluster_plan:
+        if action is _cluster_plan:
             return self._cluster_plan(args)
         if "known_variables" in args:
             args["known_variables"] = [*args["known_variables"], *CHECKUPS]
         self._warnings = []
         result = super()._call(action, **{**args, "fail": False})
-        if action is preflight:
+        if action is _preflight:
             self._findings += [Finding.from_json(one) for one in result["findings"]]
         else:
             self._note("credentials", "credentials", result["errors"], self._warnings)
@@ -201,7 +201,7 @@ class ActionModule(_survey_steps.ActionModule, work_plan.ActionModule):
                     self._note(name, "node-settings", [line.removeprefix(f"{name}: ")], ())
                 kept += [name] if needs["kept"] else []
         if kept:
-            text, _stop, remedy = work_plan.KEPT.partition(". ")
+            text, _stop, remedy = _work_plan.KEPT.partition(". ")
             problem = text.format(", ".join(kept))
             self._findings.append(warning("engines", problem, remedy, "node-settings"))
 

@@ -249,7 +249,7 @@ class ActionModule(StackAction):
 
     def _digest_of(self, image: str) -> str:
         """Resolve an image as the edge's release does, with the manager's login."""
-        result = self.call("monsterstack.swarm.image_info", references=[image])
+        result = self.call("monsterstack.swarm._image_info", references=[image])
         return "" if result.get("failed") else str(result["images"][0]["digest"] or "")
 
     def _stage(self, call: StageCall) -> bool:

@@ -46,7 +46,7 @@ from ..plugin_utils.release import stack_inputs
 from ..plugin_utils.release.independence import Traits, are_independent
 from ..plugin_utils.runtime.tags import selects
 from ..plugin_utils.stackfile.selection import DefinitionError, definition_text
-from . import cluster_plan, credentials_plan, preflight, work_plan
+from . import _cluster_plan, _credentials_plan, _preflight, _work_plan
 
 STEPS = (
     "inputs",
@@ -249,7 +249,7 @@ class ActionModule(ActionBase):
         joins, removes = flag(values, "survey_join"), flag(values, "survey_remove")
         replaces = flag(values, "survey_replace")
         plan = self._call(
-            cluster_plan,
+            _cluster_plan,
             managers=run.managers,
             workers=run.workers,
             pins=[*context.cluster.pins, *self._unread_pins()],
@@ -304,7 +304,7 @@ class ActionModule(ActionBase):
         named = (*credentials.VARIABLES.values(), credentials.OTHERS)
         variable = inventory_variable(run.stack, "secrets")
         found = self._call(
-            credentials_plan,
+            _credentials_plan,
             folder=run.folders.own_credentials,
             earlier_folder=run.folders.stored_credentials,
             stack=run.stack,
@@ -383,7 +383,7 @@ class ActionModule(ActionBase):
         ]
         if roles:
             self._register(**self._snapshot())  # the roles' inputs are derived from it
-        self._register(survey_work=self._call(work_plan, roles=roles) if roles else {})
+        self._register(survey_work=self._call(_work_plan, roles=roles) if roles else {})
 
     def _continues_move(self) -> bool:
         """Return whether a deploy replaces a database, whose move may have stopped services."""
@@ -501,7 +501,7 @@ class ActionModule(ActionBase):
     def _validate(self, stage: str, **args: Any) -> dict[str, Any]:
         run = self._context.run
         result = self._call(
-            preflight, stage=stage, managers=run.managers, workers=run.workers, **args
+            _preflight, stage=stage, managers=run.managers, workers=run.workers, **args
         )
         if run.force:
             forced = [

@@ -31,7 +31,7 @@ options:
     elements: str
   node_changes:
     description:
-      - They must leave a node that gets these C(specs), as M(monsterstack.swarm.swarm_nodes) sets
+      - They must leave a node that gets these C(specs), as M(monsterstack.swarm._swarm_nodes) sets
         them with C(purge_labels) and C(protected), or that joins or leaves the C(managers).
     type: dict
   jobs:

@@ -25,7 +25,7 @@ options:
     elements: str
     default: []
   swarm_nodes:
-    description: The swarm's nodes, from M(monsterstack.swarm.host_info).
+    description: The swarm's nodes, from M(monsterstack.swarm._host_info).
     type: list
     elements: dict
     default: []

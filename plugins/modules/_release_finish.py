@@ -34,7 +34,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 RETURN = r"""
 outcome:
   description:
-    - The C(ReleaseOutcome). Beside it is what M(monsterstack.swarm.stack_release) returns when it
+    - The C(ReleaseOutcome). Beside it is what M(monsterstack.swarm._stack_release) returns when it
       records.
   returned: success
   type: dict

@@ -41,7 +41,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 work:
-  description: The C(ReleasePlan). Beside it are the results of M(monsterstack.swarm.stack_release).
+  description: The C(ReleasePlan). Beside it are the results of M(monsterstack.swarm._stack_release).
   returned: success
   type: dict
 """

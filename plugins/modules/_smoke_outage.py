@@ -13,7 +13,7 @@ extends_documentation_fragment:
   - monsterstack.swarm.internal.private
 options:
   result:
-    description: The result of M(monsterstack.swarm.http_smoke).
+    description: The result of M(monsterstack.swarm._http_smoke).
     type: dict
     required: true
   smoke:

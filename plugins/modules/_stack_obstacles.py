@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: _stack_obstacles
 short_description: "[PRIVATE] Remove what Swarm cannot update in place"
 description:
-  - Takes RV(monsterstack.swarm.stack_release#module:obstacles). Returns when the containers of the
+  - Takes RV(monsterstack.swarm._stack_release#module:obstacles). Returns when the containers of the
     removed services have ended, so that no volume gets two writers.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private

@@ -9,8 +9,8 @@ module: _survey_steps
 short_description: "[PRIVATE] Run steps of the role survey in one task"
 description:
   - Reads the inventory, the extra variables and the role's inputs, and passes them to
-    M(monsterstack.swarm.preflight), M(monsterstack.swarm.cluster_plan),
-    M(monsterstack.swarm.credentials_plan) and M(monsterstack.swarm.work_plan).
+    M(monsterstack.swarm._preflight), M(monsterstack.swarm._cluster_plan),
+    M(monsterstack.swarm._credentials_plan) and M(monsterstack.swarm._work_plan).
   - Runs on the controller. Only the step V(build) contacts a host.
 extends_documentation_fragment:
   - monsterstack.swarm.internal.private

@@ -40,7 +40,7 @@ options:
   before:
     description:
       - Version index by short service name before the deployment, as
-        RV(monsterstack.swarm.stack_release#module:versions) has it.
+        RV(monsterstack.swarm._stack_release#module:versions) has it.
       - A service that still has it was not updated. How an earlier update ended does not count.
     type: dict
     default: {}
@@ -100,7 +100,7 @@ options:
         default: ''
   settled:
     description:
-      - What RV(monsterstack.swarm.stack_release#module:settled) was a moment ago.
+      - What RV(monsterstack.swarm._stack_release#module:settled) was a moment ago.
       - Unless it is empty or O(routes) is given, the action plugin returns it as it is and calls
         no manager.
     type: dict
@@ -114,12 +114,12 @@ attributes:
   diff_mode:
     support: none
 seealso:
-  - module: monsterstack.swarm.stack_release
+  - module: monsterstack.swarm._stack_release
 """
 
 EXAMPLES = r"""
 - name: See what runs before the deployment
-  monsterstack.swarm.stack_release:
+  monsterstack.swarm._stack_release:
     stack: shop
   register: __before
 

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 
-RELEASE, SECRETS = "monsterstack.swarm.stack_release", "monsterstack.swarm.stack_secrets"
+RELEASE, SECRETS = "monsterstack.swarm._stack_release", "monsterstack.swarm._stack_secrets"
 FOLDER = Path(os.environ["STAND_INS"])
 TABLE = json.loads((FOLDER / "answers.json").read_text())
 
@@ -71,7 +71,7 @@ stand_in(
     lambda given: given.get("why"),
 )
 stand_in(
-    "monsterstack.swarm.stack_lint",
+    "monsterstack.swarm._stack_lint",
     cluster_lint,
     "run",
     dict,
@@ -112,11 +112,11 @@ stand_in(
     "remove_service",
     lambda name: {"name": name, "state": "absent"},
 )
-if "monsterstack.swarm.private_file" in TABLE:
+if "monsterstack.swarm._private_file" in TABLE:
     from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import private_files
 
     private_files.ensure = lambda path, text: answer(
-        "monsterstack.swarm.private_file", {"path": str(path), "text": text}
+        "monsterstack.swarm._private_file", {"path": str(path), "text": text}
     )["changed"]
 if RELEASE in TABLE:
     # Neither this computer's Docker client nor its engine is asked.

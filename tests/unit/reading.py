@@ -8,12 +8,12 @@ from typing import Any
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.monsterstack.swarm.plugins.lookup import stack_file
+from ansible_collections.monsterstack.swarm.plugins.lookup import _stack_file
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import error
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import stack_inputs
 
 
-class StackFile(stack_file.LookupModule):
+class StackFile(_stack_file.LookupModule):
     """The lookup with its default options, which only Ansible's plugin loader would define."""
 
     def set_options(self, **_options: Any) -> None:

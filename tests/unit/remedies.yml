@@ -34,7 +34,7 @@ docker node update --label-rm:
 docker service rm:
   test: "tests/unit/nodes/test_modules.py::test_a_leftover_migration_job_is_removed_only_after_it_completes"
   where:
-    - plugins/modules/job_absent.py
+    - plugins/modules/_job_absent.py
 docker service update --force:
   test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
@@ -81,7 +81,7 @@ systemctl restart docker:
   where:
     - plugins/module_utils/volumes/imports.py
     - plugins/module_utils/backup/archive_restore.py
-    - plugins/modules/node_archive.py
+    - plugins/modules/_node_archive.py
 -e data=lost:
   test: "tests/unit/nodes/test_pins.py::test_data_loss_is_accepted_only_if_the_node_is_dead_or_has_no_data"
   where:
@@ -110,7 +110,7 @@ systemctl restart docker:
     - plugins/module_utils/preflight/stacks.py
     - plugins/module_utils/backup/archive_plan.py
     - plugins/module_utils/release/adoption.py
-    - plugins/modules/node_drain.py
+    - plugins/modules/_node_drain.py
 -e without:
   test: "tests/unit/backup/test_restore.py::test_starting_a_stack_empty_needs_the_without_variable_and_not_force"
   where:

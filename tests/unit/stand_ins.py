@@ -67,7 +67,7 @@ class ActionModule(ActionBase):
 LOOK_UP = """
 def look_up(_self, images, list_tags=False):
     given = {"images": images, "list_tags": list_tags, "logins": []}
-    return answer("monsterstack.swarm.image_info", given)["images"] if images else []
+    return answer("monsterstack.swarm._image_info", given)["images"] if images else []
 
 
 Registries.look_up = look_up
@@ -127,7 +127,7 @@ class Stage:
                 there.symlink_to(source)
         for place, text in merged_calls(PROJECT, answers).items():
             self._put(self.swarm / place, text)
-        if f"{OURS}.image_info" in answers:
+        if f"{OURS}._image_info" in answers:
             supply = "plugins/modules/_images_supply.py"
             text = (PROJECT / supply).read_text(encoding="utf-8")
             self._put(self.swarm / supply, text.replace(START, f"{SHARED}{LOOK_UP}\n{START}"))

@@ -110,12 +110,12 @@ class RunResult:
             self.database_copies.append(dict(answer["copy"]))
         elif module == "_recovery" and "recovery" in answer:
             self.recovery = dict(answer["recovery"])
-        elif module == "swarm_info":
+        elif module == "_swarm_info":
             if "drift" in answer:
                 self.drift = [dict(service) for service in answer["drift"]]
             if "routes" in answer:
                 self.routes = [dict(route) for route in answer["routes"]]
-        elif module == "availability_probe" and "report" in answer:
+        elif module == "_availability_probe" and "report" in answer:
             report = answer["report"]
             counts = {key: report[key] for key in ("requests", "failed", "longest_gap")}
             title = str(args["probe"]["title"])

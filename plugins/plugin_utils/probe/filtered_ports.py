@@ -38,7 +38,7 @@ def find(
     probe = {key: there[key] for key in ("addresses", "port", "edge")}
     try:
         result = action._execute_module(
-            module_name="monsterstack.swarm.availability_probe",
+            module_name="monsterstack.swarm._availability_probe",
             module_args={
                 "state": "scanned",
                 "probe": {**probe, "asked_from": "host", "folder": ""},

@@ -30,11 +30,11 @@ def load_once(reads_certificates: bool) -> None:
 
 
 def _load_plugins(reads_certificates: bool) -> None:
-    for name in ("_context", "credential", "plain_stack", "stack_file", "stack_name"):
+    for name in ("_context", "credential", "_plain_stack", "_stack_file", "_stack_name"):
         lookup_loader.get(f"monsterstack.swarm.{name}")
     for name in ("file", "password", "template", "vars"):
         lookup_loader.get(f"ansible.builtin.{name}")
-    filter_loader.get("monsterstack.swarm.node_set")
+    filter_loader.get("monsterstack.swarm._node_set")
     if reads_certificates:
         with suppress(KeyError):  # a missing collection is reported where it is used
             filter_loader.get("community.crypto.x509_certificate_info")

@@ -10,7 +10,7 @@
   when: not ansible_check_mode
   block:
     - name: Collect | Copy the volumes
-      monsterstack.swarm.node_archive:
+      monsterstack.swarm._node_archive:
         state: packed
         volumes: "{{ archive_volumes }}"
         local_dir: "{{ __archive_collected }}"
@@ -19,12 +19,12 @@
 
     # Of a locked state Docker makes no cluster of one (moby/moby#36852), so nobody could restore it.
     - name: Collect | Turn autolock off
-      monsterstack.swarm.swarm_settings:
+      monsterstack.swarm._swarm_settings:
         autolock: false
       when: archive_state and archive_cluster.autolock and inventory_hostname == archive_cluster.primary
 
     - name: Collect | Copy the state of one manager
-      monsterstack.swarm.node_archive:
+      monsterstack.swarm._node_archive:
         state: packed
         swarm: true
         without_quorum: "{{ archive_plan.without_quorum }}"
@@ -38,7 +38,7 @@
       any_errors_fatal: false  # the run fails, but the copies do not stay where they are
       block:
         - name: Collect | Turn autolock on again
-          monsterstack.swarm.swarm_settings:
+          monsterstack.swarm._swarm_settings:
             autolock: true
           when: inventory_hostname == archive_cluster.primary
 
@@ -54,7 +54,7 @@
 
     # After the lock, whose new key is one of the credentials. After a failure there is nothing to seal.
     - name: Collect | Encrypt the archives, and remove the copies
-      monsterstack.swarm.sealed_archive:
+      monsterstack.swarm._sealed_archive:
         state: sealed
         stack: "{{ archive_stack }}"
         packed_variables: [__archive_packed, __archive_packed_state]

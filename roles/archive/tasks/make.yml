@@ -1,13 +1,13 @@
 ---
 - name: Make | Find the volumes to back up
-  monsterstack.swarm.node_archive:
+  monsterstack.swarm._node_archive:
     state: looked
     volumes: "{{ archive_volumes }}"
   register: __archive_looked
   when: archive_cluster.exists
 
 - name: Make | Plan the backup
-  monsterstack.swarm.backup_plan:
+  monsterstack.swarm._backup_plan:
     looked_variable: __archive_looked
     volumes: "{{ archive_volumes }}"
     stack: "{{ archive_stack }}"

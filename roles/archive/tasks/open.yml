@@ -1,6 +1,6 @@
 ---
 - name: Open | Read the archives, and restore missing credentials
-  monsterstack.swarm.sealed_archive:
+  monsterstack.swarm._sealed_archive:
     state: opened
     archives: "{{ archive_files }}"
     stack: "{{ archive_stack }}"

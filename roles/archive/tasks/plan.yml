@@ -1,6 +1,6 @@
 ---
 - name: Plan | Inspect the existing volumes
-  monsterstack.swarm.node_archive:
+  monsterstack.swarm._node_archive:
     state: found
     volumes: "{{ archive_opened.volumes }}"
   register: __archive_found
@@ -8,7 +8,7 @@
   when: archive_host_info.engine.running
 
 - name: Plan | Plan the restore
-  monsterstack.swarm.backup_plan:
+  monsterstack.swarm._backup_plan:
     archives: "{{ archive_opened.archives }}"
     looked_variable: __archive_found
     without: "{{ archive_without }}"

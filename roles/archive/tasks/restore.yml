@@ -3,7 +3,7 @@
 - name: Restore | Restore the volumes and the swarm state
   block:
     - name: Restore | Unpack the archives on the controller
-      monsterstack.swarm.sealed_archive:
+      monsterstack.swarm._sealed_archive:
         state: unpacked
         archives: "{{ archive_opened.archives | map(attribute='path') }}"
         stack: "{{ archive_stack }}"
@@ -16,7 +16,7 @@
       changed_when: false  # the files are temporary
 
     - name: Restore | Restore the archives on the nodes
-      monsterstack.swarm.node_archive:
+      monsterstack.swarm._node_archive:
         state: unpacked
         volumes: "{{ archive_plan.volumes[inventory_hostname] | default([]) }}"
         swarm: "{{ inventory_hostname == archive_plan.target and not archive_plan.resumed }}"

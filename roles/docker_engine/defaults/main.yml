@@ -1,5 +1,5 @@
 ---
-# What `monsterstack.swarm.host_info` said of this host; the playbook asks once and hands it on.
+# What `monsterstack.swarm._host_info` said of this host; the playbook asks once and hands it on.
 # docker_engine_host: {}
 
 # Where the engine's packages come from: distribution, docker (Docker's own repository), or present (you install the
@@ -78,7 +78,7 @@ docker_engine_firewall_ssh_port: "{{ ansible_port | default(22) }}"
 # Literal addresses of all nodes, the UDP port of their overlay networks, and the published TCP ports
 # that nodes alone may reach; the playbook passes them in.
 docker_engine_firewall_nodes: []
-docker_engine_firewall_data_port: "{{ hostvars | monsterstack.swarm.swarm_data_port([inventory_hostname]) }}"
+docker_engine_firewall_data_port: "{{ hostvars | monsterstack.swarm._swarm_data_port([inventory_hostname]) }}"
 docker_engine_firewall_node_ports: []
 # TCP ports of this host that the other nodes may reach, beside Swarm's; also opened in ufw or firewalld.
 docker_engine_firewall_peer_ports: []

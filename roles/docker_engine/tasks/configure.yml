@@ -53,7 +53,7 @@
       when: docker_engine_host.engine.daemon_json is none and __docker_engine_written.changed_files | length > 0
 
     - name: Configure | Start the engine with the previous settings
-      monsterstack.swarm.engine_start:
+      monsterstack.swarm._engine_start:
       register: __docker_engine_again
 
 # After the block, because a refusal in the rescue would send the others there.

@@ -5,7 +5,7 @@
     # In force and tried by a new login before the file is in its place: an interrupted run leaves
     # neither a file that was never loaded nor a host that nobody can enter.
     - name: Firewall | Load the firewall rules and test SSH
-      monsterstack.swarm.host_firewall:
+      monsterstack.swarm._host_firewall:
         rules: "{{ __docker_engine_firewall_text }}"
 
     - name: Firewall | Enable the firewall

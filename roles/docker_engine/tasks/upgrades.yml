@@ -5,7 +5,7 @@
   when: docker_engine_host is not defined
   block:
     - name: Upgrades | Gather facts
-      monsterstack.swarm.host_info:
+      monsterstack.swarm._host_info:
       register: __docker_engine_seen
 
     - name: Upgrades | Store the facts for upgrade.yml

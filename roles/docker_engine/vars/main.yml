@@ -1,6 +1,6 @@
 ---
 # What is done on this host (module_utils/hosts/engine_plan.py).
-__docker_engine_plan: "{{ docker_engine_host | monsterstack.swarm.engine_plan(inventory_hostname,
+__docker_engine_plan: "{{ docker_engine_host | monsterstack.swarm._engine_plan(inventory_hostname,
   packages=docker_engine_packages, python_packages=docker_engine_python_packages,
   settings={'config': docker_engine_config, 'mirrors': docker_engine_registry_mirrors, 'insecure': docker_engine_insecure_registries,
     'log_max_size': docker_engine_log_max_size, 'log_max_file': docker_engine_log_max_file | int, 'mtu': docker_engine_mtu | int},
@@ -25,7 +25,7 @@ __docker_engine_sources:
   idle_timeout.py: "{{ lookup('ansible.builtin.file', role_path ~ '/files/idle_timeout.py', rstrip=false) }}"
   missed_stops.py: "{{ lookup('ansible.builtin.file', role_path ~ '/files/missed_stops.py', rstrip=false) }}"
 
-# For monsterstack.swarm.work_plan.
+# For monsterstack.swarm._work_plan.
 docker_engine_needs: "{{ {'work': __docker_engine_plan.parts | length > 0 or __docker_engine_guards, 'turn': __docker_engine_plan.restarts,
   'kept': __docker_engine_plan.kept, 'refusals': __docker_engine_plan.refusals} }}"
 
@@ -44,7 +44,7 @@ __docker_engine_firewall_unit: /etc/systemd/system/monsterstack-swarm-firewall.s
 __docker_engine_firewall_unit_text: "{{ lookup('ansible.builtin.file', role_path ~ '/files/firewall.service', rstrip=false) }}"
 __docker_engine_firewall_path: /etc/monsterstack-swarm-firewall.nft
 __docker_engine_ssh_ports: "{{ [docker_engine_firewall_ssh_port | int] + docker_engine_host.ssh.ports }}"
-__docker_engine_firewall_text: "{{ docker_engine_firewall_nodes | monsterstack.swarm.firewall_rules(ssh_ports=__docker_engine_ssh_ports,
+__docker_engine_firewall_text: "{{ docker_engine_firewall_nodes | monsterstack.swarm._firewall_rules(ssh_ports=__docker_engine_ssh_ports,
   data_port=docker_engine_firewall_data_port | int,
   published_from=docker_engine_published_from, extra=docker_engine_firewall_rules, peer_ports=docker_engine_firewall_peer_ports) }}"
 # The files, or what is in force now and at the next boot.

@@ -1,7 +1,7 @@
 ---
 # With a misspelt guard_stack the work would be done without its lock.
 - name: Reject misspelt inputs
-  monsterstack.swarm.role_inputs:
+  monsterstack.swarm._role_inputs:
     role: guard
   run_once: true
   tags: [always]
@@ -21,7 +21,7 @@
 - name: With the cluster's lock
   block:
     - name: Lock the cluster
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         scope: cluster
         state: taken
         wait: "{{ guard_lock_wait }}"
@@ -34,7 +34,7 @@
       block:
         # Its answer is what the cluster remembers of the stack; the work and others read it by this name.
         - name: Lock the stack
-          monsterstack.swarm.stack_lock:
+          monsterstack.swarm._stack_lock:
             stack: "{{ guard_stack }}"
             state: taken
             wait: "{{ guard_lock_wait }}"
@@ -50,7 +50,7 @@
         - name: With a probe
           block:
             - name: Start the probe
-              monsterstack.swarm.availability_probe:
+              monsterstack.swarm._availability_probe:
                 state: started
                 probe: "{{ guard_probe }}"
               delegate_to: "{{ guard_probe_through | default(omit, true) }}"
@@ -67,7 +67,7 @@
 
           always:
             - name: Stop the probe
-              monsterstack.swarm.availability_probe:
+              monsterstack.swarm._availability_probe:
                 state: stopped
                 probe: "{{ guard_probe }}"
               register: guard_probed
@@ -84,7 +84,7 @@
 
       always:
         - name: Unlock the stack
-          monsterstack.swarm.stack_lock:
+          monsterstack.swarm._stack_lock:
             stack: "{{ guard_stack }}"
             state: released
           when: guard_stack | length > 0 and not guard_keep | bool
@@ -92,7 +92,7 @@
 
   always:
     - name: Unlock the cluster
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         scope: cluster
         state: released
       delegate_to: "{{ guard_through | default(omit, true) }}"

@@ -1,7 +1,7 @@
 ---
 # With a misspelt node_turn_do the node would be drained for nothing.
 - name: Validate the inputs
-  monsterstack.swarm.role_inputs:
+  monsterstack.swarm._role_inputs:
     role: node_turn
 
 - name: Reject an unknown kind of maintenance
@@ -27,7 +27,7 @@
 
 # Taken already by the run: from now on renewed through a node that stays on.
 - name: Lock the cluster
-  monsterstack.swarm.stack_lock:
+  monsterstack.swarm._stack_lock:
     scope: cluster
     state: taken
   delegate_to: "{{ node_turn_through }}"

@@ -8,7 +8,7 @@
       when: "'postgres_pgcluster' in survey_host.volumes | default([], true) and not node_turn_force | bool"
 
     - name: Drain the node
-      monsterstack.swarm.node_drain:
+      monsterstack.swarm._node_drain:
         node: "{{ node_turn_id }}"
         state: drained
         force: "{{ node_turn_force }}"
@@ -28,7 +28,7 @@
       when: survey_host.swarm.state == 'locked'
 
     - name: Reactivate the node
-      monsterstack.swarm.node_drain:
+      monsterstack.swarm._node_drain:
         node: "{{ node_turn_id }}"
         state: restored
       delegate_to: "{{ node_turn_through }}"
@@ -37,7 +37,7 @@
     # Seen: for half a minute after its reboot a node that is ready refuses visitors, until it has
     # found the others' gossip again.
     - name: Wait until the endpoint responds through the node
-      monsterstack.swarm.http_smoke:
+      monsterstack.swarm._http_smoke:
         asked_from: "{{ node_turn_smoke.asked_from }}"
         addresses: "{{ node_turn_smoke.addresses }}"
         inside: "{{ node_turn_smoke.inside }}"
@@ -64,7 +64,7 @@
             timeout: 15
 
         - name: Gather the node's facts
-          monsterstack.swarm.host_info:
+          monsterstack.swarm._host_info:
             services: true
           register: __node_turn_seen
 
@@ -74,7 +74,7 @@
           when: __node_turn_seen.swarm.state == 'locked'
 
         - name: Reactivate the node after the failure
-          monsterstack.swarm.node_drain:
+          monsterstack.swarm._node_drain:
             node: "{{ node_turn_id }}"
             state: restored
           delegate_to: "{{ node_turn_through }}"

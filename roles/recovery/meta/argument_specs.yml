@@ -4,7 +4,7 @@ argument_specs:
     short_description: One manager becomes the quorum, the others join again
     description:
       - For a swarm of which one manager is left, or was restored. All nodes get the labels that they had.
-      - Registers C(recovery_twins), the answer of P(monsterstack.swarm.swarm_twins#module), and C(recovery_plan).
+      - Registers C(recovery_twins), the answer of P(monsterstack.swarm._swarm_twins#module), and C(recovery_plan).
     options:
       recovery_manager:
         type: str

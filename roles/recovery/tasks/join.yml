@@ -7,14 +7,14 @@
     survey_services: false  # the plan would keep the labels of their data from the machines that were restored
 
 - name: Join | Plan the joins
-  monsterstack.swarm.cluster_plan:
+  monsterstack.swarm._cluster_plan:
     managers: "{{ recovery_managers }}"
     workers: "{{ recovery_workers }}"
   register: recovery_plan
   run_once: true
 
 - name: Join | Lock the cluster
-  monsterstack.swarm.stack_lock:
+  monsterstack.swarm._stack_lock:
     scope: cluster
     state: taken
     wait: "{{ recovery_lock_wait }}"
@@ -26,21 +26,21 @@
     name: monsterstack.swarm.swarm
   vars:
     swarm_credentials_dir: "{{ recovery_credentials_dir }}"
-    swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses(recovery_managers + recovery_workers) }}"
+    swarm_node_addresses: "{{ hostvars | monsterstack.swarm._node_addresses(recovery_managers + recovery_workers) }}"
     # What they were is no member of this quorum: it is removed below, without being demoted.
     swarm_plan: "{{ recovery_plan | combine({'replace': []}) }}"
     # Their labels come back below; what they have is not weighed here.
     swarm_purge_labels: false
-    swarm_nodes: "{{ hostvars | monsterstack.swarm.node_specs(ansible_play_hosts, recovery_pins) }}"
+    swarm_nodes: "{{ hostvars | monsterstack.swarm._node_specs(ansible_play_hosts, recovery_pins) }}"
 
 - name: Join | Restore their labels and remove the stale nodes
-  monsterstack.swarm.swarm_twins:
+  monsterstack.swarm._swarm_twins:
   delegate_to: "{{ recovery_plan.primary }}"
   run_once: true
   register: recovery_twins
 
 - name: Join | Unlock the cluster
-  monsterstack.swarm.stack_lock:
+  monsterstack.swarm._stack_lock:
     scope: cluster
     state: released
   delegate_to: "{{ recovery_plan.primary }}"

@@ -4,7 +4,7 @@
     name: monsterstack.swarm.swarm
     tasks_from: recover.yml
   vars:
-    swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses([inventory_hostname]) }}"
+    swarm_node_addresses: "{{ hostvars | monsterstack.swarm._node_addresses([inventory_hostname]) }}"
   when: recovery_force and inventory_hostname == recovery_manager
 
 - name: Quorum | Remove the other managers from the old cluster
@@ -17,7 +17,7 @@
 
 # A manager that came back may have made this one a member of the old quorum again, until it left.
 - name: Quorum | Check that the survivor is the only manager
-  monsterstack.swarm.host_info:
+  monsterstack.swarm._host_info:
   register: __recovery_seen
   when: recovery_leave | length > 0 and inventory_hostname == recovery_manager
 
@@ -26,7 +26,7 @@
     name: monsterstack.swarm.swarm
     tasks_from: recover.yml
   vars:
-    swarm_node_addresses: "{{ hostvars | monsterstack.swarm.node_addresses([inventory_hostname]) }}"
+    swarm_node_addresses: "{{ hostvars | monsterstack.swarm._node_addresses([inventory_hostname]) }}"
     __recovery_nodes: "{{ __recovery_seen.swarm.nodes | default([], true) }}"
   when:
     - __recovery_seen is not skipped

@@ -70,11 +70,11 @@ registry_keep_days: 7
 # Seconds that lock.yml waits for others who work on the cluster or a stack.
 registry_lock_wait: 0
 
-# What `monsterstack.swarm.host_info` said of this host; the playbook asks once and hands it on.
+# What `monsterstack.swarm._host_info` said of this host; the playbook asks once and hands it on.
 # registry_host_info: {}
 
 # Address of this node, for /etc/hosts: one that the node itself has, also behind NAT.
-registry_node_address: "{{ registry_host_info | monsterstack.swarm.local_address(ansible_host | default(inventory_hostname)) }}"
+registry_node_address: "{{ registry_host_info | monsterstack.swarm._local_address(ansible_host | default(inventory_hostname)) }}"
 
 # With `tasks_from: standby.yml`: the images that this host pulls, as name@digest. The playbook passes them in.
 registry_standby_images: []

@@ -4,7 +4,7 @@
   ansible.builtin.import_tasks: login.yml
 
 - name: Handover | Update the services' registry logins
-  monsterstack.swarm.service_logins:
+  monsterstack.swarm._service_logins:
     registries: "{{ __registry_addresses }}"
   register: __registry_handed
 
@@ -14,7 +14,7 @@
   when: __registry_handed.left | length > 0
 
 - name: Handover | Record the new login
-  monsterstack.swarm.stack_secrets:
+  monsterstack.swarm._stack_secrets:
     stack: registry
     key: "{{ registry_secret_key }}"
     secrets: "{{ __registry_login_note }}"

@@ -6,7 +6,7 @@
       | monsterstack.swarm._registry_container(registry_image, registry_image_archive | length > 0) }}"
   block:
     - name: Service | Store certificate, key and login as secrets
-      monsterstack.swarm.stack_secrets:
+      monsterstack.swarm._stack_secrets:
         stack: registry
         key: "{{ registry_secret_key }}"
         secrets: "{{ __registry_secrets }}"
@@ -19,7 +19,7 @@
 
     # Swarm pulls a tag for every new task, so each restart could upgrade the registry. Without a response the tag stays.
     - name: Service | Resolve the digest of a new image
-      monsterstack.swarm.image_info:
+      monsterstack.swarm._image_info:
         references: ["{{ __registry_container.image }}"]
         within: 20
       register: __registry_resolved

@@ -18,7 +18,7 @@ __registry_secrets:
   key: "{{ __registry_key_pem ~ '\n' }}"
   htpasswd: "{{ registry_user | monsterstack.swarm.htpasswd(registry_password, seed=registry_secret_key ~ registry_host) }}"
 # Those at the registries of others.
-__registry_others: "{{ (registry_logins | monsterstack.swarm.registry_logins).logins }}"
+__registry_others: "{{ (registry_logins | monsterstack.swarm._registry_logins).logins }}"
 __registry_addresses: "{{ [__registry_address] + __registry_others | map(attribute='address') | list }}"
 # The logins that the services have, as a secret that nobody mounts: its name tells whether it is these.
 __registry_login_parts: "{{ [__registry_address, registry_user, registry_password] + ([__registry_others] if __registry_others else []) }}"
@@ -30,14 +30,14 @@ __registry_note: /etc/monsterstack-swarm-registry
 # Where the image's archive lies on a host while it is loaded.
 __registry_archive: /root/monsterstack-registry.tar
 
-# For monsterstack.swarm.work_plan. The service, the services' logins and the secrets are the cluster's, so they change
+# For monsterstack.swarm._work_plan. The service, the services' logins and the secrets are the cluster's, so they change
 # with its lock.
 registry_needs: "{{ {'work': __registry_plan.certificate or __registry_plan.changes or __registry_plan.parts | length > 0,
   'lock': __registry_plan.changes and registry_host_info.swarm.control_available} }}"
 
 # What is done on this host (module_utils/registry/plan.py). Its inputs are rendered one by one, and only
 # those that it asks for.
-__registry_plan: "{{ __registry_given | monsterstack.swarm.registry_plan }}"
+__registry_plan: "{{ __registry_given | monsterstack.swarm._registry_plan }}"
 __registry_given:
   mode: "{{ registry_mode }}"
   dry: "{{ ansible_check_mode }}"

@@ -1,6 +1,6 @@
 ---
 - name: Look up the base images
-  monsterstack.swarm.image_info:
+  monsterstack.swarm._image_info:
     references: "{{ __inputs.unknown_bases }}"
   register: release_base_images
 

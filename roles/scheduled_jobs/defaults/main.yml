@@ -1,5 +1,5 @@
 ---
-# The host's result of monsterstack.swarm.host_info.
+# The host's result of monsterstack.swarm._host_info.
 # scheduled_jobs_host_info:
 
 # The registry logins that runs pull their images with, each with address, username and password.

@@ -1,6 +1,6 @@
 ---
 - name: Install | Store the registry logins
-  monsterstack.swarm.private_file:
+  monsterstack.swarm._private_file:
     path: "{{ __scheduled_jobs_folder }}/logins.json"
     text: "{{ scheduled_jobs_logins | to_json }}"
   vars:
@@ -29,6 +29,6 @@
     ansible_no_target_syslog: true  # the journal would get the whole program
 
 - name: Install | Mark the setup as complete
-  monsterstack.swarm.private_file:
+  monsterstack.swarm._private_file:
     path: "{{ __scheduled_jobs_folder }}/installed"
     text: "{{ __scheduled_jobs_digest }}"

@@ -18,7 +18,7 @@ shared_storage_options: ""
 # The addresses of the swarm's nodes by inventory name. Only these may mount the storage.
 shared_storage_nodes: {}
 
-# What `monsterstack.swarm.host_info` said of this host; empty for a server that is no node.
+# What `monsterstack.swarm._host_info` said of this host; empty for a server that is no node.
 shared_storage_host_info: {}
 
 # Mount another storage although volumes are on the present one.

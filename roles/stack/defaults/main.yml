@@ -6,7 +6,7 @@
 stack_resolved_config: {}
 
 # The compose file's template on the controller, or the stack file as data, as
-# `monsterstack.swarm.plain_stack` reads it.
+# `monsterstack.swarm._plain_stack` reads it.
 stack_template: ""
 stack_document: {}
 
@@ -43,10 +43,10 @@ stack_secrets_kept: {}
 # Texts of the stack's configs, by short name. They are named by their contents, as the secrets are.
 stack_configs: {}
 
-# The result of `monsterstack.swarm.host_info` for this manager.
+# The result of `monsterstack.swarm._host_info` for this manager.
 # stack_host_info: {}
 
-# What `monsterstack.swarm.stack_release` read before anything changed.
+# What `monsterstack.swarm._stack_release` read before anything changed.
 # stack_running: {}
 
 # Folder on the manager for the compose file.
@@ -61,7 +61,7 @@ stack_timeout: 0
 stack_patience: 90
 
 # The smoke test that must pass before the release is recorded: {addresses, port, checks}, as
-# `monsterstack.swarm.http_smoke` takes them. It runs from the controller, or from this manager with
+# `monsterstack.swarm._http_smoke` takes them. It runs from the controller, or from this manager with
 # {asked_from: host}. `inside` are the addresses by which this manager reaches the nodes, for a
 # controller that reaches none of them. With `nodes`, the inventory names of the addresses, a port in mode host is
 # checked only where a task runs.
@@ -96,7 +96,7 @@ stack_scale: {}
 stack_tag_from: {}
 
 # Update one task, watch it under the probe for so many seconds, then go on or back:
-# {seconds, probe}, the probe as `monsterstack.swarm.availability_probe` wants it and started.
+# {seconds, probe}, the probe as `monsterstack.swarm._availability_probe` wants it and started.
 stack_canary: {}
 
 # How many tasks this one rollout updates at once; 0: as many as the compose file says.

@@ -1,15 +1,15 @@
 ---
 # An entry point, for a stack that somebody else deployed. It has to be a plain stack file.
 - name: Adopt | Compare the stack file with what runs, and record that
-  monsterstack.swarm.stack_adoption:
+  monsterstack.swarm._stack_adoption:
     stack: "{{ stack_name }}"
     document: "{{ stack_document }}"
     images: "{{ stack_images }}"
     built: "{{ stack_built }}"
     settings: "{{ stack_settings }}"
-    secret_names: "{{ stack_secrets | monsterstack.swarm.secret_names(stack_name, stack_secret_key, stack_running.adopted | default({}))
+    secret_names: "{{ stack_secrets | monsterstack.swarm._secret_names(stack_name, stack_secret_key, stack_running.adopted | default({}))
       | combine(stack_secrets_kept) }}"
-    config_names: "{{ stack_configs | monsterstack.swarm.secret_names(stack_name, stack_secret_key, stack_running.adopted | default({}),
+    config_names: "{{ stack_configs | monsterstack.swarm._secret_names(stack_name, stack_secret_key, stack_running.adopted | default({}),
       kind='config') }}"
     configs: "{{ stack_configs }}"
     tag: "{{ stack_release_tag }}"

@@ -11,7 +11,7 @@
 
 # An interrupted run may have left the job, or it was a service so far, which Swarm cannot turn into a job.
 - name: Before | Remove the previous job once it has ended
-  monsterstack.swarm.job_absent:
+  monsterstack.swarm._job_absent:
     stack: "{{ stack_plan.work.stack }}"
     service: "{{ __stack_step.services[0] }}"
   when: __stack_step.replaces
@@ -21,7 +21,7 @@
     - name: Before | Run the step's services
       block:
         - name: Before | Replace images that were set by hand
-          monsterstack.swarm.stack_release:
+          monsterstack.swarm._stack_release:
             stack: "{{ stack_plan.work.stack }}"
             state: labelled
             services: "{{ stack_plan.work.deploy.relabelled | select('in', __stack_step.services) | list }}"

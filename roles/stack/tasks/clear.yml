@@ -1,6 +1,6 @@
 ---
 - name: Clear | Replace images that were set by hand
-  monsterstack.swarm.stack_release:
+  monsterstack.swarm._stack_release:
     stack: "{{ stack_plan.work.stack }}"
     state: labelled
     services: "{{ stack_plan.work.deploy.relabelled }}"

@@ -14,7 +14,7 @@
     replicas: 0
     endpoint_mode: vip
     networks: [edge]
-    labels: "{{ stack_plan.request.config.cluster.routes | monsterstack.swarm.maintenance_page(stack_plan.work.stack)
+    labels: "{{ stack_plan.request.config.cluster.routes | monsterstack.swarm._maintenance_page(stack_plan.work.stack)
       | combine({'monsterstack.swarm.database-move': 'true'}) }}"
   register: __stack_page_set
   when: not __stack_page.exists and stack_plan.request.config.cluster.routes | default({}) is truthy

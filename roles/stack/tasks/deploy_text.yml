@@ -7,7 +7,7 @@
   environment: "{{ stack_plan.environment | default({}) }}"
   block:
     - name: Deploy | Write the file
-      monsterstack.swarm.private_file:
+      monsterstack.swarm._private_file:
         path: "{{ __stack_temporary }}"
         text: "{{ lookup('monsterstack.swarm._with_passwords', __stack_text) }}"
       register: __stack_deployed  # a file that cannot be written is a failed deployment

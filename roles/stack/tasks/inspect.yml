@@ -1,7 +1,7 @@
 ---
 # A release has just resolved its images.
 - name: Inspect | Look the images up
-  monsterstack.swarm.image_info:
+  monsterstack.swarm._image_info:
     references: "{{ stack_plan.work.inspect.references }}"
   register: __stack_images
   when: stack_plan.work.inspect.references | length > 0

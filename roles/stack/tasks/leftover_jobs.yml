@@ -1,6 +1,6 @@
 ---
 - name: Leftover jobs | Remove the ended jobs of an interrupted release
-  monsterstack.swarm.job_absent:
+  monsterstack.swarm._job_absent:
     stack: "{{ stack_plan.work.stack }}"
     service: "{{ item }}"
   loop: "{{ stack_plan.work.finish.unrecorded_jobs }}"

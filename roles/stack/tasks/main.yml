@@ -55,7 +55,7 @@
           ansible.builtin.meta: noop
 
     - name: Watch the canary
-      monsterstack.swarm.availability_probe:
+      monsterstack.swarm._availability_probe:
         state: watched
         probe: "{{ stack_canary.probe }}"
         version: "{{ stack_plan.work.tag }}"

@@ -77,7 +77,7 @@
 
     # Before the verdict: the data is there now, and no rollback may lead to the source.
     - name: Move | Record the release
-      monsterstack.swarm.stack_release:
+      monsterstack.swarm._stack_release:
         stack: "{{ stack_name }}"
         state: recorded
         compose: "{{ __stack_move.document }}"

@@ -31,7 +31,7 @@
       delegate_to: "{{ stack_nodes[__stack_move.receiver] }}"
 
     - name: Copy | Stop the services
-      monsterstack.swarm.stack_state:
+      monsterstack.swarm._stack_state:
         stack: "{{ stack_name }}"
         services: "{{ __stack_move.services }}"
         state: stopped
@@ -53,7 +53,7 @@
       when: __stack_copied.lines | length > 0
   rescue:
     - name: Copy | Start the services on the source again
-      monsterstack.swarm.stack_state:
+      monsterstack.swarm._stack_state:
         stack: "{{ stack_name }}"
         services: "{{ __stack_move.services }}"
         state: started

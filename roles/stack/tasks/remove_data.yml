@@ -1,7 +1,7 @@
 ---
 # Called by name, on every node after remove.yml.
 - name: Remove data | Clean up the node
-  monsterstack.swarm.stack_absent:
+  monsterstack.swarm._stack_absent:
     stack: "{{ stack_name }}"
     scope: volumes
     gone: "{{ stack_gone }}"

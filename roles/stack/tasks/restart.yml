@@ -1,7 +1,7 @@
 ---
 # An entry point: new tasks of the release that runs.
 - name: Restart | Restart one service at a time
-  monsterstack.swarm.service_restart:
+  monsterstack.swarm._service_restart:
     stack: "{{ stack_name }}"
     services: "{{ stack_services or omit }}"
     timeout: "{{ stack_timeout | int or omit }}"

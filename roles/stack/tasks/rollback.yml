@@ -18,7 +18,7 @@
       when: __stack_database is truthy
 
     - name: Rollback | Read the last good release
-      monsterstack.swarm.stack_release:
+      monsterstack.swarm._stack_release:
         stack: "{{ stack_plan.work.stack }}"
         state: read
         release: "{{ stack_plan.work.current.number }}"
@@ -27,7 +27,7 @@
       register: __stack_last
 
     - name: Rollback | Restore its stack file
-      monsterstack.swarm.private_file:
+      monsterstack.swarm._private_file:
         path: "{{ stack_plan.request.folder }}/compose.yml"
         text: "{{ stack_record.head ~ lookup('monsterstack.swarm._with_passwords', __stack_last.redeployable_text, as_variables=true) }}"
 
@@ -81,7 +81,7 @@
 
     # Otherwise the next release would take the older digests from the record.
     - name: Rollback | Record the newer images of services with data
-      monsterstack.swarm.stack_release:
+      monsterstack.swarm._stack_release:
         stack: "{{ stack_plan.work.stack }}"
         state: restored
         release: "{{ stack_plan.work.current.number }}"

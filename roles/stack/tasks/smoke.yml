@@ -2,7 +2,7 @@
 - name: Smoke test
   block:
     - name: Run the smoke test
-      monsterstack.swarm.http_smoke:
+      monsterstack.swarm._http_smoke:
         asked_from: "{{ stack_plan.work.verify.smoke.asked_from }}"
         addresses: "{{ __stack_serving.addresses }}"
         inside: "{{ __stack_serving.inside }}"

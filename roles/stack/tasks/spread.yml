@@ -7,7 +7,7 @@
   register: __stack_at_risk
 
 - name: Spread | Find the services whose tasks would be replaced
-  monsterstack.swarm.service_spread:
+  monsterstack.swarm._service_spread:
     stack: "{{ stack_name }}"
     services: "{{ stack_services or omit }}"
   check_mode: true
@@ -30,6 +30,6 @@
   delegate_to: "{{ item.node }}"
 
 - name: Spread | Rebalance one service at a time
-  monsterstack.swarm.service_spread:
+  monsterstack.swarm._service_spread:
     stack: "{{ stack_name }}"
     services: "{{ stack_services or omit }}"

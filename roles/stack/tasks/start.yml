@@ -1,7 +1,7 @@
 ---
 # An entry point, for services that stop.yml has stopped.
 - name: Start | Restore the services' replicas
-  monsterstack.swarm.stack_state:
+  monsterstack.swarm._stack_state:
     stack: "{{ stack_name }}"
     services: "{{ stack_services or omit }}"
     state: started

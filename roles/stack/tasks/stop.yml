@@ -1,7 +1,7 @@
 ---
 # An entry point. Scale, secrets and volumes stay.
 - name: Stop | Stop the services
-  monsterstack.swarm.stack_state:
+  monsterstack.swarm._stack_state:
     stack: "{{ stack_name }}"
     services: "{{ stack_services or omit }}"
     state: stopped

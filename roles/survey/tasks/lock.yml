@@ -1,7 +1,7 @@
 ---
 # Before the first change. A run that ends anywhere gives the lock back by itself.
 - name: Lock the cluster
-  monsterstack.swarm.stack_lock:
+  monsterstack.swarm._stack_lock:
     scope: cluster
     state: taken
     wait: "{{ __lock_wait }}"

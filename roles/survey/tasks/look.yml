@@ -1,7 +1,7 @@
 ---
 # Also called by name, by whoever has changed a host: later plays read what is there now.
 - name: Gather facts
-  monsterstack.swarm.host_info:
+  monsterstack.swarm._host_info:
     services: "{{ survey_services }}"
     # site.yml evaluates these stacks before it locks anything.
     releases: "{{ survey_inputs.stacks | default({}) | list if survey_lock == 'changes' else [images_from] if images_from is defined else [] }}"

@@ -6,7 +6,7 @@
   changed_when: false
   no_log: true  # the inventory's variables go with it, and may hold passwords
   vars:
-    __stack_host: "{{ lookup('monsterstack.swarm.stack_host', item, through=survey_plan.primary, group='several_stacks') }}"
+    __stack_host: "{{ lookup('monsterstack.swarm._stack_host', item, through=survey_plan.primary, group='several_stacks') }}"
   tags: [always]
 
 - name: End preflight here if no lock is needed

@@ -2,5 +2,5 @@
 # For hosts whose engine is installed and does not run. The state of the others changes with it: a
 # quorum may be back.
 - name: Start the engine
-  monsterstack.swarm.engine_start:
+  monsterstack.swarm._engine_start:
   register: __engine_start

@@ -17,7 +17,7 @@
     registry_host_info: "{{ survey_host }}"
     registry_manager: "{{ survey_plan.primary }}"
     registry_nodes: "{{ __managers }}"
-    shared_storage_nodes: "{{ hostvars | monsterstack.swarm.node_addresses(__nodes, known_to='nodes') }}"
+    shared_storage_nodes: "{{ hostvars | monsterstack.swarm._node_addresses(__nodes, known_to='nodes') }}"
     shared_storage_host_info: "{{ survey_host }}"
     shared_storage_force: "{{ 'shared-storage' in __run.skipped }}"
     virtual_address_addresses: "{{ __virtual_addresses }}"

@@ -1,5 +1,5 @@
 ---
-# What `monsterstack.swarm.cluster_plan` decided; the playbook asks it once for all hosts.
+# What `monsterstack.swarm._cluster_plan` decided; the playbook asks it once for all hosts.
 # swarm_plan: {}
 
 # Every node of the cluster: {hostname or id, labels, availability, pins}; the playbook makes the list
@@ -36,7 +36,7 @@ swarm_mtu: 0
 swarm_encryption: true
 
 # For the check of the paths after a join; the playbook passes them in: the host's result of
-# `monsterstack.swarm.host_info` (without it nothing is checked), the managers' names, and whether a stack encrypts.
+# `monsterstack.swarm._host_info` (without it nothing is checked), the managers' names, and whether a stack encrypts.
 swarm_host_info: {}
 swarm_managers: []
 swarm_needs_esp: false

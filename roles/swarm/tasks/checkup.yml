@@ -4,7 +4,7 @@
 - name: Checkup | Collect the nodes' addresses
   ansible.builtin.set_fact:
     __swarm_peers: "{{ swarm_node_addresses }}"
-    __swarm_peer_port: "{{ hostvars | monsterstack.swarm.swarm_data_port(swarm_node_addresses | list) }}"
+    __swarm_peer_port: "{{ hostvars | monsterstack.swarm._swarm_data_port(swarm_node_addresses | list) }}"
   run_once: true
 
 - name: Checkup | Test network paths, services, disks and certificates
@@ -13,7 +13,7 @@
     __swarm_rounds: "{{ (__swarm_count | int / ansible_forks | int) | round(0, 'ceil') | int }}"
     # An idle engine pings one peer per second, in a new order each round. So a peer may wait two rounds for gossip.
     __swarm_seconds: "{{ __swarm_patience | default(10) + 2 * __swarm_count | int + (0 if __swarm_rounds | int == 1 else 4 * __swarm_rounds | int) }}"
-  monsterstack.swarm.node_checkup:
+  monsterstack.swarm._node_checkup:
     address: "{{ __swarm_peers[inventory_hostname] }}"
     peers: "{{ __swarm_peers | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
     managers: "{{ swarm_managers }}"
@@ -30,7 +30,7 @@
   changed_when: false
 
 - name: Checkup | Wait for the test results
-  monsterstack.swarm.node_checkup:
+  monsterstack.swarm._node_checkup:
     job: "{{ swarm_checkup.ansible_job_id }}"
   register: swarm_checkup_late
   when: swarm_checkup.ansible_job_id is defined

@@ -1,11 +1,11 @@
 ---
 # Called by name, after leave.yml.
 - name: Forget | Remove the node
-  monsterstack.swarm.swarm_members:
+  monsterstack.swarm._swarm_members:
     remove: "{{ swarm_plan.remove | map(attribute='id') }}"
 
 # What only the removed node had goes to another one.
 - name: Forget | Update the other nodes' labels
-  monsterstack.swarm.swarm_nodes:
+  monsterstack.swarm._swarm_nodes:
     nodes: "{{ swarm_nodes }}"
     given_up: "{{ swarm_plan.given_up }}"

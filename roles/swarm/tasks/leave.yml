@@ -1,7 +1,7 @@
 ---
 # Called by name, on a manager that stays: the nodes that the plan removes leave the swarm, as far as they answer.
 - name: Leave | Drain the node
-  monsterstack.swarm.node_drain:
+  monsterstack.swarm._node_drain:
     node: "{{ __swarm_leaving[0].id }}"
     state: drained
     demoted: true
@@ -9,7 +9,7 @@
   when: __swarm_leaving | length > 0
 
 - name: Leave | Demote the manager
-  monsterstack.swarm.swarm_members:
+  monsterstack.swarm._swarm_members:
     demote: "{{ swarm_plan.remove | map(attribute='id') }}"
 
 # What it thinks of itself, where it is there to be asked.

@@ -30,7 +30,7 @@
 
 # Last, since they lend their labels to their successors.
 - name: Remove the stale nodes of reinstalled machines
-  monsterstack.swarm.swarm_members:
+  monsterstack.swarm._swarm_members:
     remove: "{{ swarm_plan.replace | map(attribute='id') }}"
     timeout: "{{ swarm_join_timeout }}"
   delegate_to: "{{ swarm_plan.primary }}"

@@ -10,7 +10,7 @@
         __swarm_patience: 30  # it ends as soon as all have heard each other; new nodes are busy
 
     - name: Paths | Report blocked paths
-      monsterstack.swarm.doctor:
+      monsterstack.swarm._doctor:
         managers: "{{ swarm_node_addresses | select('in', swarm_managers) }}"
         workers: "{{ swarm_node_addresses | reject('in', swarm_managers) }}"
         data_port: "{{ __swarm_peer_port }}"

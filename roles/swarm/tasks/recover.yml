@@ -37,7 +37,7 @@
         lines: "{{ inventory_hostname }} cannot make a cluster of its own: {{ __swarm_recovered.stderr | default(__swarm_recovered.msg, true) }}"
 
 - name: Recover | Wait until the manager is the leader
-  monsterstack.swarm.host_info:
+  monsterstack.swarm._host_info:
   register: __swarm_leads
   until: __swarm_leads.swarm.nodes | selectattr('leader') | map(attribute='id') | list == [__swarm_leads.swarm.node_id]
   retries: 30
@@ -52,7 +52,7 @@
   when: not ansible_check_mode
 
 - name: Recover | Wait until the manager is the leader again
-  monsterstack.swarm.host_info:
+  monsterstack.swarm._host_info:
   register: __swarm_leads
   until: __swarm_leads.swarm.nodes | default([]) | selectattr('leader') | map(attribute='id') | list == [__swarm_leads.swarm.node_id]
   retries: 30
@@ -61,7 +61,7 @@
 
 # Their owners could renew nothing without a quorum. After a restore that of the backup itself is one of them.
 - name: Recover | Release the old cluster's locks
-  monsterstack.swarm.stack_lock:
+  monsterstack.swarm._stack_lock:
     state: freed
     force: true
   when: not ansible_check_mode

@@ -4,7 +4,7 @@
 - name: Role | Change the role of the drained node
   block:
     - name: Role | Drain {{ __swarm_host }}
-      monsterstack.swarm.node_drain:
+      monsterstack.swarm._node_drain:
         node: "{{ swarm_plan.node_ids[__swarm_host] }}"
         state: drained
         demoted: true
@@ -12,14 +12,14 @@
       delegate_to: "{{ swarm_plan.primary }}"
 
     - name: Role | Promote or demote {{ __swarm_host }}
-      monsterstack.swarm.swarm_members:
+      monsterstack.swarm._swarm_members:
         promote: "{{ [swarm_plan.node_ids[__swarm_host]] | select('in', swarm_plan.promote | map('extract', swarm_plan.node_ids) | list) | list }}"
         demote: "{{ [swarm_plan.node_ids[__swarm_host]] | select('in', swarm_plan.demote | map('extract', swarm_plan.node_ids) | list) | list }}"
         timeout: "{{ swarm_join_timeout }}"
       delegate_to: "{{ swarm_plan.primary }}"
   always:
     - name: Role | Reactivate {{ __swarm_host }}
-      monsterstack.swarm.node_drain:
+      monsterstack.swarm._node_drain:
         node: "{{ swarm_plan.node_ids[__swarm_host] }}"
         state: restored
       delegate_to: "{{ swarm_plan.primary }}"

@@ -1,4 +1,4 @@
 ---
 # Called by name, on a manager.
 - name: Rotate CA | Replace the CA, and wait until every node trusts it
-  monsterstack.swarm.swarm_ca:
+  monsterstack.swarm._swarm_ca:

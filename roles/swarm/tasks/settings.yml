@@ -1,7 +1,7 @@
 ---
 # A client that posts only a part of the settings leaves the rest at 0.
 - name: Settings | Update the swarm's settings
-  monsterstack.swarm.swarm_settings:
+  monsterstack.swarm._swarm_settings:
     repair: true
     heartbeat_period: "{{ swarm_heartbeat_period }}"
   delegate_to: "{{ swarm_plan.primary }}"

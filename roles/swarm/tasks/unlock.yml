@@ -10,7 +10,7 @@
   when: swarm_unlock_key_file is not file and swarm_unlock_key | length == 0
 
 - name: Unlock | Unlock the manager
-  monsterstack.swarm.swarm_unlock:
+  monsterstack.swarm._swarm_unlock:
     keys: "{{ __swarm_unlock_keys }}"
   register: __swarm_unlocked
 

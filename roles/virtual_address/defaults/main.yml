@@ -3,7 +3,7 @@
 # address of IPv6 may stand beside one of IPv4. None: the role takes itself away again.
 virtual_address_addresses: []
 
-# What `monsterstack.swarm.host_info` said of this host; the playbook asks once and hands it on.
+# What `monsterstack.swarm._host_info` said of this host; the playbook asks once and hands it on.
 # virtual_address_host_info: {}
 
 # The addresses by which the nodes that may have it reach each other, by their inventory names.

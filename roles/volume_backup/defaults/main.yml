@@ -41,5 +41,5 @@ volume_backup_timeout: 72000
 volume_backup_nodes: []
 # The entries under `backup` of each stack's definition.yml, by stack.
 volume_backup_stacks: {}
-# What `monsterstack.swarm.host_info` returned for this host.
+# What `monsterstack.swarm._host_info` returned for this host.
 # volume_backup_host_info: {}

@@ -75,6 +75,6 @@
     jobs: "{{ __volume_backup_plan.jobs }}"
 
 - name: Install | Mark the setup as complete
-  monsterstack.swarm.private_file:
+  monsterstack.swarm._private_file:
     path: "{{ __volume_backup_done }}"
     text: "{{ __volume_backup_plan.digest }}"

@@ -149,11 +149,11 @@ def staged(folder):
     """Return a stage whose role only reports its calls, and fails on w1 the first time."""
     second = {"step": "main", "host": "w1"}
     answers = {
-        "host_info": [({}, {**INFO, "backups": None})],
-        "preflight": [({}, {})],
-        "cluster_plan": [({}, DECIDED)],
-        "credentials_plan": [({}, {"folder": str(folder / "credentials"), "kept": {}})],
-        "stack_lock": [({}, {"others_worked": False})],
+        "_host_info": [({}, {**INFO, "backups": None})],
+        "_preflight": [({}, {})],
+        "_cluster_plan": [({}, DECIDED)],
+        "_credentials_plan": [({}, {"folder": str(folder / "credentials"), "kept": {}})],
+        "_stack_lock": [({}, {"others_worked": False})],
         "_credentials_export": [({}, {})],
         "_volume_backup": [(second, {"failed": True, "msg": "no route"}), ({}, {"report": []})],
     }

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.action import sealed_archive
+from ansible_collections.monsterstack.swarm.plugins.action import _sealed_archive
 
 
 @pytest.mark.parametrize(
@@ -15,6 +15,6 @@ from ansible_collections.monsterstack.swarm.plugins.action import sealed_archive
 def test_without_a_name_the_archives_are_listed(files, listed, tmp_path):
     for name in files:
         (tmp_path / name).touch()
-    with pytest.raises(sealed_archive.ArchiveError, match="-e archive=") as refusal:
-        sealed_archive._refuse_others([], tmp_path)
+    with pytest.raises(_sealed_archive.ArchiveError, match="-e archive=") as refusal:
+        _sealed_archive._refuse_others([], tmp_path)
     assert str(refusal.value).endswith(f": {listed}")

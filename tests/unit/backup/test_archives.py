@@ -70,18 +70,18 @@ class Backup:
             path.write_text(name)
         looked = {"volumes": [{"name": "shop_data"}], "tasks": 0}
         given: Answers = {
-            f"{OURS}.host_info": [({}, INFO)],
-            f"{OURS}.preflight": [({}, {})],
-            f"{OURS}.cluster_plan": [({}, {**DECIDED, **answers.get("decided", {})})],
-            f"{OURS}.credentials_plan": [({}, {"folder": str(credentials), "kept": {}})],
-            f"{OURS}.stack_lock": [({}, {"others_worked": False})],
-            f"{OURS}.backup_plan": [({}, PLANNED)],
-            f"{OURS}.node_archive": [
+            f"{OURS}._host_info": [({}, INFO)],
+            f"{OURS}._preflight": [({}, {})],
+            f"{OURS}._cluster_plan": [({}, {**DECIDED, **answers.get("decided", {})})],
+            f"{OURS}._credentials_plan": [({}, {"folder": str(credentials), "kept": {}})],
+            f"{OURS}._stack_lock": [({}, {"others_worked": False})],
+            f"{OURS}._backup_plan": [({}, PLANNED)],
+            f"{OURS}._node_archive": [
                 ({"state": "looked"}, looked),
                 ({"state": "packed", "swarm": True}, answers.get("state", {"swarm": STATE})),
                 ({"state": "packed"}, answers.get("volumes", {"volumes": [VOLUME]})),
             ],
-            f"{OURS}.swarm_settings": [
+            f"{OURS}._swarm_settings": [
                 ({"autolock": False}, {}),
                 ({"autolock": True}, answers.get("locked", {})),
             ],
@@ -101,13 +101,13 @@ class Backup:
         found: list[str] = []
         for call in self.done.calls:
             args, name = call["args"], call["module"].rpartition(".")[2]
-            if name == "backup_plan":
+            if name == "_backup_plan":
                 found = []
-            elif name == "stack_lock":
+            elif name == "_stack_lock":
                 found.append(args["state"])
-            elif name == "swarm_settings":
+            elif name == "_swarm_settings":
                 found.append(f"autolock {args['autolock']}")
-            elif name == "node_archive":
+            elif name == "_node_archive":
                 found.append("state" if args.get("swarm") else "volumes")
         return list(dict.fromkeys(found))
 
@@ -138,7 +138,7 @@ def test_a_backup_seals_volumes_swarm_state_and_credentials_under_the_lock(tmp_p
     assert not (tmp_path / "out/backup_identity").exists()
     assert "the engine of m2 was stopped for 3.2 s" in backup.done.output
     assert "SWMKEY" not in backup.done.output
-    (state,) = [call for call in backup.done.of("node_archive") if call["args"].get("swarm")]
+    (state,) = [call for call in backup.done.of("_node_archive") if call["args"].get("swarm")]
     assert state["host"] == "m2"
 
 
@@ -185,14 +185,14 @@ def recovered(folder: Path, *options: str) -> Played:
     }
     alone = [{"id": "id", "leader": True, "reachability": "reachable"}]
     answers: Answers = {
-        f"{OURS}.host_info": [({}, {**INFO, "swarm": {**INFO["swarm"], "nodes": alone}})],
-        f"{OURS}.cluster_plan": [
+        f"{OURS}._host_info": [({}, {**INFO, "swarm": {**INFO["swarm"], "nodes": alone}})],
+        f"{OURS}._cluster_plan": [
             ({"survivor": "m2"}, recovery),
             ({}, {**DECIDED, "autolock": False}),
         ],
-        f"{OURS}.stack_lock": [({}, {"others_worked": False})],
-        f"{OURS}.swarm_nodes": [({}, {})],
-        f"{OURS}.swarm_twins": [({}, {"removed": [{"id": "old-m1"}]})],
+        f"{OURS}._stack_lock": [({}, {"others_worked": False})],
+        f"{OURS}._swarm_nodes": [({}, {})],
+        f"{OURS}._swarm_twins": [({}, {"removed": [{"id": "old-m1"}]})],
         "community.docker.docker_swarm": [({}, {})],
     }
     hosts = {name: {"ansible_host": "192.0.2.1"} for name in ("m1", "m2", "m3")}
@@ -205,11 +205,11 @@ def test_quorum_recovery_makes_a_returned_manager_leave_and_rejoin(tmp_path: Pat
     assert done.code == 0, done.output
     (left,) = done.of("docker_swarm")
     assert (left["host"], left["args"]["state"]) == ("m1", "absent")
-    looks = [call["host"] for call in done.of("host_info")]
+    looks = [call["host"] for call in done.of("_host_info")]
     assert looks[3] == "m2", "after m1 has left"
     assert sorted(looks[4:]) == ["m1", "m2"], "who does not respond is left out"
-    working = done.order("docker_swarm", "stack_lock", "swarm_nodes", "swarm_twins")
-    assert working == ["docker_swarm", "stack_lock", "swarm_nodes", "swarm_twins", "stack_lock"]
+    working = done.order("docker_swarm", "_stack_lock", "_swarm_nodes", "_swarm_twins")
+    assert working == ["docker_swarm", "_stack_lock", "_swarm_nodes", "_swarm_twins", "_stack_lock"]
     assert "The swarm A has a quorum again: m1, m2." in done.output
     assert "removed the dead entry old-m1" in done.output
 
@@ -217,15 +217,15 @@ def test_quorum_recovery_makes_a_returned_manager_leave_and_rejoin(tmp_path: Pat
 def test_a_dry_run_of_a_quorum_recovery_changes_nothing(tmp_path: Path) -> None:
     done = recovered(tmp_path, "--check")
     assert done.code == 0, done.output
-    assert done.order("docker_swarm", "stack_lock", "swarm_twins") == []
+    assert done.order("docker_swarm", "_stack_lock", "_swarm_twins") == []
 
 
 JOINING: Answers = {
-    f"{OURS}.host_info": [({}, INFO)],
-    f"{OURS}.cluster_plan": [({}, {**DECIDED, "autolock": False})],
-    f"{OURS}.stack_lock": [({}, {"others_worked": False})],
-    f"{OURS}.swarm_nodes": [({}, {})],
-    f"{OURS}.swarm_twins": [({}, {"removed": []})],
+    f"{OURS}._host_info": [({}, INFO)],
+    f"{OURS}._cluster_plan": [({}, {**DECIDED, "autolock": False})],
+    f"{OURS}._stack_lock": [({}, {"others_worked": False})],
+    f"{OURS}._swarm_nodes": [({}, {})],
+    f"{OURS}._swarm_twins": [({}, {"removed": []})],
 }
 
 
@@ -249,30 +249,30 @@ def test_a_resumed_restore_restores_volumes_and_keeps_the_swarm_state(tmp_path: 
     hosts = {name: {**one, **known} for name, one in HOSTS.items()}
     unpacked = tmp_path / "inventory/backups/mine/.restored"
     unpacked.mkdir(parents=True)
-    copies: Any = {f"{OURS}.{name}": [({}, {})] for name in ("sealed_archive", "node_archive")}
+    copies: Any = {f"{OURS}.{name}": [({}, {})] for name in ("_sealed_archive", "_node_archive")}
     done = Stage(tmp_path, {**JOINING, **copies}).play(plays, hosts=hosts)
     assert done.code == 0, done.output
-    (unsealed,) = done.of("sealed_archive")
+    (unsealed,) = done.of("_sealed_archive")
     assert unsealed["args"]["archives"] == ["/srv/shop.cluster"]
-    put = {call["host"]: call["args"] for call in done.of("node_archive")}
+    put = {call["host"]: call["args"] for call in done.of("_node_archive")}
     assert {name: args["volumes"] for name, args in put.items()} == {
         "m1": [], "m2": [], "w1": [volume],
     }  # fmt: skip
     assert not any(args["swarm"] for args in put.values())
     assert not unpacked.exists()
-    working = done.order("stack_lock", "node_archive", "swarm_nodes", "swarm_twins")
+    working = done.order("_stack_lock", "_node_archive", "_swarm_nodes", "_swarm_twins")
     assert list(dict.fromkeys(working)) == [
-        "stack_lock", "node_archive", "swarm_nodes", "swarm_twins",
+        "_stack_lock", "_node_archive", "_swarm_nodes", "_swarm_twins",
     ]  # fmt: skip
     # Once for all hosts, before the first volume comes back.
-    assert working[:2] == ["stack_lock", "node_archive"]
-    lock = done.of("stack_lock")[0]
+    assert working[:2] == ["_stack_lock", "_node_archive"]
+    lock = done.of("_stack_lock")[0]
     assert (lock["host"], lock["args"]["scope"], lock["args"]["state"]) == (
         "m1",
         "cluster",
         "taken",
     )
-    (nodes,) = done.of("swarm_nodes")
+    (nodes,) = done.of("_swarm_nodes")
     assert "shop.data" in str(nodes["args"]["nodes"])
 
 
@@ -303,4 +303,4 @@ def test_backup_all_copies_a_volume_that_only_the_cluster_knows(tmp_path, monkey
     monkeypatch.setitem(INFO, "stacks", summarise_services([mounting("db")]))
     done = Backup(tmp_path, "-e", f"stack=shop stacks_dir={folder.parent} only=volumes").done
     assert done.code == 0, done.output
-    assert done.of("backup_plan")[0]["args"]["volumes"] == [DATA]
+    assert done.of("_backup_plan")[0]["args"]["volumes"] == [DATA]

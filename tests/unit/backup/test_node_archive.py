@@ -28,8 +28,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
     EngineError,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import packing
-from ansible_collections.monsterstack.swarm.plugins.modules import node_archive
-from ansible_collections.monsterstack.swarm.plugins.modules.node_archive import (
+from ansible_collections.monsterstack.swarm.plugins.modules import _node_archive
+from ansible_collections.monsterstack.swarm.plugins.modules._node_archive import (
     RESTORED,
     UNFINISHED,
     Archiver,
@@ -472,7 +472,7 @@ def test_the_copies_are_deleted_when_the_backup_fails(
         assert (tmp_path / "copies/swarm.tar").exists()
         raise ArchiveError("it is not one of the managers again")
 
-    monkeypatch.setattr(node_archive, "wait_for_quorum", gone)
+    monkeypatch.setattr(_node_archive, "wait_for_quorum", gone)
     (tmp_path / "swarm").mkdir()
     one = Archiver.__new__(Archiver)
     one.module = SimpleNamespace(params={"swarm": True, "without_quorum": True})

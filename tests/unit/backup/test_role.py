@@ -18,7 +18,7 @@ HOOKS = [{"name": "shop_data", "service": "shop_db"}]
 def planned(folder, hosts):
     """work_plan's output for these hosts, each of which is its own first node."""
     tasks = [
-        {f"{OURS}.work_plan": {"roles": ["volume_backup"]}, "register": "plan", "run_once": True},
+        {f"{OURS}._work_plan": {"roles": ["volume_backup"]}, "register": "plan", "run_once": True},
         {f"{OURS}.say": {"lines": "work: {{ plan.work | to_json }}"}, "run_once": True},
     ]
     play = {"hosts": "all", "gather_facts": False, "tasks": tasks}
@@ -97,11 +97,11 @@ def restored(folder, staged):
     listed = {"volumes": {"data": {**volume, "create": None}}, "snapshots": [snapshot]}
     listed |= {"founded": 0, "active": {}}
     answers = {
-        "host_info": [({}, {**INFO, "hostname": "m1", "stacks": stacks})],
-        "preflight": [({}, {})],
-        "cluster_plan": [({}, DECIDED)],
-        "credentials_plan": [({}, {"folder": str(folder), "kept": {}})],
-        "stack_lock": [({}, {"others_worked": False})],
+        "_host_info": [({}, {**INFO, "hostname": "m1", "stacks": stacks})],
+        "_preflight": [({}, {})],
+        "_cluster_plan": [({}, DECIDED)],
+        "_credentials_plan": [({}, {"folder": str(folder), "kept": {}})],
+        "_stack_lock": [({}, {"others_worked": False})],
         "_volume_backup_info": [({}, listed)],
         "_volume_restore": [
             ({"state": state}, staged if state == "staged" else {"volumes": {}})

@@ -442,7 +442,7 @@ ECHO = """
   gather_facts: false
   tasks:
     - monsterstack.swarm.say:
-        lines: "{{ lookup('monsterstack.swarm.typed_phrase', 'grep') }}"
+        lines: "{{ lookup('monsterstack.swarm._typed_phrase', 'grep') }}"
         quoted: true
     - advise:
 """

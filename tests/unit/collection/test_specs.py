@@ -99,9 +99,9 @@ def test_the_engine_action_group_lists_every_module_with_docker_host(
 
 
 RESULTS: dict[str, tuple[list[type], set[str]]] = {
-    "backup_plan": ([archive_plan.BackupPlan, archive_restore.RestorePlan], set()),
-    "cluster_plan": ([plan_types.Plan, quorum_recovery.Recovery], set()),
-    "credentials_plan": ([credentials.Plan], {"folder", "hosts", "withheld"}),
+    "_backup_plan": ([archive_plan.BackupPlan, archive_restore.RestorePlan], set()),
+    "_cluster_plan": ([plan_types.Plan, quorum_recovery.Recovery], set()),
+    "_credentials_plan": ([credentials.Plan], {"folder", "hosts", "withheld"}),
 }
 
 

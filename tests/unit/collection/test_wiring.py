@@ -39,7 +39,7 @@ def interface(address: str, name: str = "eth0") -> dict[str, Any]:
 @pytest.mark.extended
 def test_the_firewall_and_the_smoke_test_get_every_nodes_addresses(tmp_path: Path) -> None:
     """What site.yml hands to the firewall, and where the page is asked for."""
-    stage = Stage(tmp_path, {f"{OURS}.host_firewall": [({}, {})]})
+    stage = Stage(tmp_path, {f"{OURS}._host_firewall": [({}, {})]})
     (engine,) = [
         one
         for part in plays("site.yml")
@@ -92,7 +92,7 @@ def test_the_firewall_and_the_smoke_test_get_every_nodes_addresses(tmp_path: Pat
     assert "from here asked at=203.0.113.7+192.0.2.21" in done.output, done.output
     assert "a manager asked at=10.66.0.11+192.0.2.21" in done.output, done.output
     assert "closed=5443" in done.output, done.output
-    rules = {call["host"]: call["args"]["rules"] for call in done.of("host_firewall")}
+    rules = {call["host"]: call["args"]["rules"] for call in done.of("_host_firewall")}
     assert "tcp dport { 2200, 2222 } accept" in rules["m1"]
     assert "tcp dport { 22 } accept" in rules["192.0.2.21"]
     for text in rules.values():
@@ -140,9 +140,9 @@ def test_the_doctors_connectivity_check_works_with_one_fork(tmp_path: Path) -> N
         "swarm": {"node_addr": "", "nodes": []},
         "addresses": [],
     }
-    answers: Answers = {f"{OURS}.host_info": [({}, info)], f"{OURS}.swarm_info": [({}, {})]}
+    answers: Answers = {f"{OURS}._host_info": [({}, info)], f"{OURS}._swarm_info": [({}, {})]}
     answers[f"{OURS}._patches_info"] = [({}, {})]
-    stage = Stage(tmp_path, answers, {"node_checkup": HEARING})
+    stage = Stage(tmp_path, answers, {"_node_checkup": HEARING})
     look = play("doctor.yml", "Check every node")
     heard = "{{ inventory_hostname }} heard {{ swarm_checkup_late.heard | join('+') }}."
     look["tasks"].append({"ansible.builtin.debug": {"msg": heard}})
@@ -184,8 +184,8 @@ def handing_over(logins: dict[str, Any]) -> Answers:
     return {
         "community.docker.docker_image_load": [({}, {})],
         "community.docker.docker_login": [({}, {})],
-        f"{OURS}.service_logins": [({}, logins)],
-        f"{OURS}.stack_secrets": [({}, {})],
+        f"{OURS}._service_logins": [({}, logins)],
+        f"{OURS}._stack_secrets": [({}, {})],
     }
 
 
@@ -204,15 +204,15 @@ def test_a_new_password_reaches_the_services_and_old_secrets_are_pruned(tmp_path
     assert [call["module"].rpartition(".")[2] for call in done.calls] == [
         "docker_login",
         "docker_login",
-        "service_logins",
-        "stack_secrets",
-        "stack_secrets",
+        "_service_logins",
+        "_stack_secrets",
+        "_stack_secrets",
     ]
-    assert done.of("service_logins")[0]["args"]["registries"] == [
+    assert done.of("_service_logins")[0]["args"]["registries"] == [
         "registry.example.org:443",
         "ghcr.io",
     ]
-    note, pruned = (call["args"] for call in done.of("stack_secrets"))
+    note, pruned = (call["args"] for call in done.of("_stack_secrets"))
     assert list(note["secrets"]) == ["login"]
     # By the name that it looks for: else every run would hand the logins on again.
     key = "0123456789abcdef" * 4
@@ -239,7 +239,7 @@ def test_a_deferred_login_is_recorded_only_if_the_facts_showed_the_update(
         },
     )
     assert done.code == 0, done.output
-    assert len(done.of("stack_secrets")) == (1 if seen else 0), done.output
+    assert len(done.of("_stack_secrets")) == (1 if seen else 0), done.output
 
 
 @pytest.mark.extended
@@ -340,7 +340,7 @@ OPERATIONS: dict[str, list[str]] = {
     "rebalance.yml": [],
     "rotate_ca.yml": [],
 }
-LOOKING = {"host_info", "preflight", "cluster_plan", "credentials_plan"}
+LOOKING = {"_host_info", "_preflight", "_cluster_plan", "_credentials_plan"}
 
 
 @pytest.mark.parametrize(("playbook", "words"), OPERATIONS.items(), ids=OPERATIONS)
@@ -363,21 +363,21 @@ def test_an_operation_takes_the_clusters_lock_before_it_touches_anything(
         "autolock": False,
     }
     answers: Answers = {
-        f"{OURS}.host_info": [({}, info)],
-        f"{OURS}.preflight": [({}, {})],
-        f"{OURS}.cluster_plan": [({}, decided)],
-        f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
-        f"{OURS}.stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
+        f"{OURS}._host_info": [({}, info)],
+        f"{OURS}._preflight": [({}, {})],
+        f"{OURS}._cluster_plan": [({}, decided)],
+        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        f"{OURS}._stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
     }
-    changing = ("node_archive", "node_drain", "service_spread", "swarm_ca", "swarm_members")
+    changing = ("_node_archive", "_node_drain", "_service_spread", "_swarm_ca", "_swarm_members")
     answers |= {f"{OURS}.{name}": [({}, {})] for name in changing}
     hosts = {name: {"ansible_host": f"192.0.2.{n}"} for n, name in enumerate(["m1", "w1"], 1)}
     done = Stage(tmp_path, answers).play(playbook, *words, hosts=hosts)
     assert done.code == 2, done.output
-    asked = done.of("stack_lock")
+    asked = done.of("_stack_lock")
     assert asked, done.output
     assert (asked[0]["args"]["scope"], asked[0]["args"]["state"]) == ("cluster", "taken")
-    before = {call["module"].rpartition(".")[2] for call in done.calls} - {"stack_lock"}
+    before = {call["module"].rpartition(".")[2] for call in done.calls} - {"_stack_lock"}
     assert before <= LOOKING, "whoever is refused has touched nothing"
 
 
@@ -438,7 +438,7 @@ def test_an_interrupted_upgrade_is_resumed(label: bool, tmp_path: Path) -> None:
 def test_a_dry_run_accepts_an_image_that_it_has_not_loaded(dry: bool, tmp_path: Path) -> None:
     """A dry run loads no archive, so it must accept a tag that only the archive has."""
     lacks = {"name": "reg/shop/web", "tag": "2.0", "exists": False, "digest": None, "error": None}
-    answers: Answers = {f"{OURS}.image_info": [({}, {"images": [lacks]})]}
+    answers: Answers = {f"{OURS}._image_info": [({}, {"images": [lacks]})]}
     given = {
         "images_mode": "load",
         "images_registry": "reg",
@@ -482,7 +482,7 @@ def test_a_stack_is_linted_before_there_is_a_swarm(tmp_path: Path) -> None:
     hosts = {name: {"ansible_connection": "ssh", "ansible_host": "192.0.2.1"} for name in "mw"}
 
     def lint(**more: Any) -> Played:
-        task = {"name": "Lint", f"{OURS}.stack_lint": {**words, **more}}
+        task = {"name": "Lint", f"{OURS}._stack_lint": {**words, **more}}
         play = {"hosts": "localhost", "gather_facts": False, "tasks": [task]}
         return Stage(tmp_path / str(len(more)), {}).play([play], hosts=hosts)
 
@@ -504,7 +504,7 @@ def test_docker_host_can_be_set_through_module_defaults(tmp_path: Path) -> None:
         "hosts": "managers",
         "gather_facts": False,
         "module_defaults": {f"group/{OURS}.engine": {"docker_host": "unix:///nowhere"}},
-        "tasks": [{"name": "Lint", f"{OURS}.stack_lint": words}],
+        "tasks": [{"name": "Lint", f"{OURS}._stack_lint": words}],
     }
     done = Stage(tmp_path, {}).play([play])
     assert done.code == 2, done.output

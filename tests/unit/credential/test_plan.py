@@ -17,7 +17,7 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.action.renewed_secrets import renew
+from ansible_collections.monsterstack.swarm.plugins.action._renewed_secrets import renew
 from ansible_collections.monsterstack.swarm.plugins.module_utils.credential import (
     plan as credentials,
 )
@@ -137,7 +137,7 @@ class Controller:
             **(given or {}),
         }
         self.source.write_text(json.dumps({"managers": {"hosts": {"m1": variables}}}))
-        names = "{{ __stack_secrets | monsterstack.swarm.secret_names(__stack, __secret_key) }}"
+        names = "{{ __stack_secrets | monsterstack.swarm._secret_names(__stack, __secret_key) }}"
         tasks = [
             survey_task(),
             {"ansible.builtin.debug": {"msg": "names={{ __names | combine(__kept) }}"}},

@@ -179,13 +179,13 @@ RUNS_OF_A_MOVE = {
 def event(call):
     name, args = call["module"].rpartition(".")[2], call["args"]
     return {
-        "stack_state": "stop" if args.get("state") == "stopped" else "start",
+        "_stack_state": "stop" if args.get("state") == "stopped" else "start",
         "docker_swarm_service": "page" if args.get("name") == "shop-maintenance" else "",
         "_database_copy": "copy",
         "_database_handover": "handover",
         "_database_writes": "writes",
         "_database_reopen": "reopen" if "services" in args else "page-off",
-        "stack_release": "rollback" if args.get("release") == 1 else "",
+        "_stack_release": "rollback" if args.get("release") == 1 else "",
     }.get(name, "")
 
 
@@ -200,7 +200,7 @@ def test_a_run_returns_only_to_current_data(tmp_path, name):
     faults, old, code, expected = RUNS_OF_A_MOVE[name]
     quiet = (
         "_pgcluster",
-        "stack_state",
+        "_stack_state",
         "_database_handover",
         "_database_reopen",
         "_database_moved",
@@ -227,5 +227,5 @@ def test_a_run_returns_only_to_current_data(tmp_path, name):
     events = [one for one in map(event, done.calls) if one]
     checks = [] if old else ["copy"]  # a dry run, while the site is up
     assert (done.code, events) == (code, checks + expected.split()), done.output
-    order = done.order("docker_stack", "stack_state")
+    order = done.order("docker_stack", "_stack_state")
     assert order[0] == "docker_stack", "the proxy starts before anything stops"

@@ -10,7 +10,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import g
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.replaced import LABEL
 from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import database_copy
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import move_record
-from ansible_collections.monsterstack.swarm.plugins.modules import _guest_commands, stack_absent
+from ansible_collections.monsterstack.swarm.plugins.modules import _guest_commands, _stack_absent
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.databases import (
     target as database_target,
 )
@@ -61,7 +61,7 @@ class Swarm:
 
     def tear_down(self, keep=True):
         params = {"stack": "shop", "alone": False, "timeout": 1, "keep": keep}
-        stack_absent.remove_stack(SimpleNamespace(check_mode=False, params=params), self)
+        _stack_absent.remove_stack(SimpleNamespace(check_mode=False, params=params), self)
         return move_record.recorded("shop", self.objects["/configs"], {})
 
 
@@ -146,7 +146,7 @@ def dry_run(
 def test_a_dry_run_accepts_a_move_that_would_work(tmp_path, monkeypatch, member):
     done = dry_run(tmp_path, monkeypatch, member=member)
     assert done.code == 0, done.output
-    compared = [one["args"] for one in done.of("stack_release")]
+    compared = [one["args"] for one in done.of("_stack_release")]
     assert compared
     assert ("postgres-proxy" in json.dumps(compared)) == member
 

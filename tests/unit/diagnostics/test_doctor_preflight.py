@@ -136,10 +136,10 @@ def test_the_doctor_reports_the_warnings_and_errors_of_site_yml(tmp_path):
     # Preflight of site.yml, with each host's own facts. These are too few for the roles.
     site = load("playbooks/site.yml")[:2]
     site[0]["vars"]["survey_roles"] = []
-    stage = Stage(tmp_path, {f"{OURS}.stack_lock": [({}, {})]})
+    stage = Stage(tmp_path, {f"{OURS}._stack_lock": [({}, {})]})
     action = "from ansible.plugins.action import ActionBase\nclass ActionModule(ActionBase):\n"
     action += "    def run(self, tmp=None, task_vars=None): return dict(task_vars['survey_host'])\n"
-    stage._put(stage.swarm / "plugins/action/host_info.py", action)
+    stage._put(stage.swarm / "plugins/action/_host_info.py", action)
     done = stage.play(site, "--check", hosts=hosts, **inventory)
     assert done.code != 0, done.output
     of_site = " ".join(done.output.split())

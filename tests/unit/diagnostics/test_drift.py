@@ -339,6 +339,6 @@ def test_drift_appears_in_doctor_status_and_result_json():
 
     result = RunResult("status.yml", "")
     assert "drift" not in result.document(1, False, [], [])
-    result.take("swarm_info", "m1", {}, {"answers": True, "drift": entries})
-    result.take("swarm_info", "m2", {}, {"answers": False})
+    result.take("_swarm_info", "m1", {}, {"answers": True, "drift": entries})
+    result.take("_swarm_info", "m2", {}, {"answers": False})
     assert result.document(1, False, [], [])["drift"] == entries

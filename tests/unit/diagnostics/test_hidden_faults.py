@@ -17,7 +17,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.codec imp
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.node_names import KnownHost
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.route_targets import Route
 from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres import report
-from ansible_collections.monsterstack.swarm.plugins.modules import swarm_info
+from ansible_collections.monsterstack.swarm.plugins.modules import _swarm_info
 from tests.unit.diagnostics.test_node_failure import node
 
 WHEN = "2026-10-01T12:00:00Z"
@@ -47,7 +47,7 @@ def read(first_node, tasks):
         "/nodes": [first_node, node("m2"), node("m3")],
         "/tasks": tasks,
     }
-    return swarm_info.read_swarm(Mock(get=lambda path, **_query: answers.get(path, [])))
+    return _swarm_info.read_swarm(Mock(get=lambda path, **_query: answers.get(path, [])))
 
 
 COUNTS = {

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.filter.merged_logs import merged_logs
+from ansible_collections.monsterstack.swarm.plugins.filter._merged_logs import merged_logs
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import logs
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.frames import (
     demultiplex,

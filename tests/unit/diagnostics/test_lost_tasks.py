@@ -11,7 +11,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics imp
     doctor,
     status_page,
 )
-from ansible_collections.monsterstack.swarm.plugins.modules import swarm_info
+from ansible_collections.monsterstack.swarm.plugins.modules import _swarm_info
 
 
 def look(state: str, desired: str, counted: int) -> dict[str, Any]:
@@ -26,7 +26,7 @@ def look(state: str, desired: str, counted: int) -> dict[str, Any]:
         "/nodes": [{"ID": "n", **node, "Status": {"State": state, "Addr": "192.0.2.1"}}],
         "/tasks": [{"ID": "t", **task, "Status": {"State": "running"}}],
     }
-    return swarm_info.read_swarm(Mock(get=lambda path, **_query: answers.get(path, [])))
+    return _swarm_info.read_swarm(Mock(get=lambda path, **_query: answers.get(path, [])))
 
 
 @pytest.mark.parametrize(
@@ -56,4 +56,4 @@ def test_a_task_runs_only_on_a_live_node(
 def test_shared_networks_are_checked_only_on_request(wanted: bool) -> None:
     answers = {"/info": {"Swarm": {"ControlAvailable": True}}}
     engine = Mock(get=lambda path, **_query: answers.get(path, []))
-    assert ("neighbours" in swarm_info.read_swarm(engine, wanted)) is wanted
+    assert ("neighbours" in _swarm_info.read_swarm(engine, wanted)) is wanted

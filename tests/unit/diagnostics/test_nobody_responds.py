@@ -14,7 +14,7 @@ UNREACHABLE = {"unreachable": True, "msg": "no route"}
 
 @pytest.mark.extended
 def test_the_doctor_reports_every_unreachable_node(tmp_path):
-    stage = Stage(tmp_path, {f"{OURS}.host_info": [({}, UNREACHABLE)]})
+    stage = Stage(tmp_path, {f"{OURS}._host_info": [({}, UNREACHABLE)]})
     done = stage.play("doctor.yml", hosts=HOSTS)
     assert done.code != 0
     assert {call["host"] for call in done.calls} == set(HOSTS)
@@ -23,7 +23,7 @@ def test_the_doctor_reports_every_unreachable_node(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("playbook", "module"), [("status", "swarm_info"), ("locks", "stack_lock")]
+    ("playbook", "module"), [("status", "_swarm_info"), ("locks", "_stack_lock")]
 )
 @pytest.mark.extended
 def test_status_and_locks_fail_and_suggest_the_doctor(tmp_path, playbook, module):

@@ -118,7 +118,7 @@ def test_status_yml_prints_no_host_name_of_a_known_node(tmp_path):
     hosts["w1"]["swarm_advertise_address"] = "{{ ansible_facts.eth1.ipv4.address }}"
     for entry in status["nodes"]:
         entry["hostname"] = f"vps-{entry['hostname'][::-1]}"
-    stage = Stage(tmp_path, {f"{OURS}.swarm_info": [({}, status)]})
+    stage = Stage(tmp_path, {f"{OURS}._swarm_info": [({}, status)]})
     done = stage.play("status.yml", "-e", f"page={tmp_path}/status.html", hosts=hosts)
     assert done.code == 0, done.output
     assert [name for name in hosts if f"\n{name} " not in done.output] == []

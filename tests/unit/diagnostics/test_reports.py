@@ -55,7 +55,7 @@ RELEASES: dict[str, tuple[dict[str, Any], int, list[str]]] = {
 def test_releases_yml_lists_the_history_or_explains_why_there_is_none(
     tmp_path: Path, status: dict[str, Any], code: int, lines: list[str]
 ) -> None:
-    done = run(tmp_path, "releases.yml", {f"{OURS}.swarm_info": [({}, status)]})
+    done = run(tmp_path, "releases.yml", {f"{OURS}._swarm_info": [({}, status)]})
     assert done.code == code, done.output
     for line in lines:
         assert len(re.findall(f"^{line}$", done.output, re.M)) == 1, done.output
@@ -64,7 +64,7 @@ def test_releases_yml_lists_the_history_or_explains_why_there_is_none(
 @pytest.mark.extended
 def test_status_yml_prints_the_health_and_writes_an_html_page(tmp_path: Path) -> None:
     page = tmp_path / "pages/status.html"
-    answers: Answers = {f"{OURS}.swarm_info": [({}, RUNS)]}
+    answers: Answers = {f"{OURS}._swarm_info": [({}, RUNS)]}
     done = run(tmp_path, "status.yml", answers, "-e", f"page={page}")
     assert done.code == 0, done.output
     assert done.output.count(f"\nAs an HTML page: {page}\n") == 1
@@ -77,15 +77,15 @@ def test_status_checks_only_third_party_images_for_updates(tmp_path: Path) -> No
     redis = next(one for one in RUNS["services"] if one["name"] == "redis")
     there = {"name": redis["image"], "tag": redis["tag"], "digest": "sha256:" + "ab" * 32}
     answers: Answers = {
-        f"{OURS}.swarm_info": [({}, RUNS)],
-        f"{OURS}.image_info": [({}, {"images": [there]})],
+        f"{OURS}._swarm_info": [({}, RUNS)],
+        f"{OURS}._image_info": [({}, {"images": [there]})],
     }
     hosts: dict[str, dict[str, Any]] = {"m1": {}, "m2": {}}
     words = ["-e", "newer=true", "-e", f"page={tmp_path}/status.html"]
     own = {"registry_host": "registry.example.org"}
     done = Stage(tmp_path, answers).play("status.yml", *words, hosts=hosts, **own)
     assert done.code == 0, done.output
-    (call,) = done.of("image_info")
+    (call,) = done.of("_image_info")
     assert call["args"]["references"] == [f"{redis['image']}:{redis['tag']}"]
     assert done.output.count("newer available") == 1, done.output
 
@@ -100,13 +100,13 @@ def test_locks_are_listed_and_freed_through_a_manager_that_responds(
     tmp_path: Path, frees: bool
 ) -> None:
     answers: Answers = {
-        f"{OURS}.stack_lock": [({"state": "read"}, DOWN), ({"state": "read"}, HELD), ({}, {})]
+        f"{OURS}._stack_lock": [({"state": "read"}, DOWN), ({"state": "read"}, HELD), ({}, {})]
     }
     words = ["-e", "release_lock=shop_lock"] if frees else []
     done = run(tmp_path, "locks.yml", answers, "--forks=1", *words, hosts=("m1", "m2"))
     assert done.code == 0, done.output
     assert done.output.count(HELD["lines"][0]) == 1, done.output
-    asked = [(call["host"], call["args"]["state"]) for call in done.of("stack_lock")]
+    asked = [(call["host"], call["args"]["state"]) for call in done.of("_stack_lock")]
     assert asked == [("m1", "read"), ("m2", "read"), *([("m2", "freed")] if frees else [])]
 
 
@@ -118,9 +118,9 @@ def test_text_from_hosts_is_never_evaluated_as_a_template(tmp_path: Path) -> Non
     locks = {"locks": [{}], "lines": [f"owner {bad}"]}
     status = json.loads(json.dumps(RUNS).replace('"w1"', json.dumps(f"node {bad}")))
     answers: dict[str, Answers] = {
-        "logs.yml": {f"{OURS}.stack_logs_info": [({}, logs)]},
-        "locks.yml": {f"{OURS}.stack_lock": [({}, locks)]},
-        "status.yml": {f"{OURS}.swarm_info": [({}, status)]},
+        "logs.yml": {f"{OURS}._stack_logs_info": [({}, logs)]},
+        "locks.yml": {f"{OURS}._stack_lock": [({}, locks)]},
+        "status.yml": {f"{OURS}._swarm_info": [({}, status)]},
     }
     for playbook, answer in answers.items():
         done = run(tmp_path / playbook, playbook, answer)
@@ -141,7 +141,7 @@ module.exit_json(changed=True, lines=["freed " + str(module.params["name"])])
 
 
 def test_a_freed_lock_is_reported_once(tmp_path: Path) -> None:
-    stage = Stage(tmp_path, {}, {"stack_lock": FREEING})
+    stage = Stage(tmp_path, {}, {"_stack_lock": FREEING})
     done = stage.play("locks.yml", "-e", "release_lock=shop_lock")
     assert done.code == 0, done.output
     assert done.output.count("\nNobody has a lock.\n") == 1, done.output
@@ -155,7 +155,7 @@ def test_the_audit_prints_its_table_and_fails_on_a_failed_check(
 ) -> None:
     seen = change("engine_ports", [2375]) if fails else facts()
     table = tmp_path / "tables/cis.md"
-    answers: Answers = {f"{OURS}.cis_checks": [({}, {"checks": cis.evaluate(seen)})]}
+    answers: Answers = {f"{OURS}._cis_checks": [({}, {"checks": cis.evaluate(seen)})]}
     done = run(tmp_path, "audit.yml", answers, "-e", f"table={table}")
     assert done.code == (2 if fails else 0), done.output
     assert table.read_text() in done.output

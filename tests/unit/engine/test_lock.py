@@ -18,13 +18,13 @@ from typing import Any, cast
 import pytest
 from ansible import context
 
-from ansible_collections.monsterstack.swarm.plugins.action.stack_lock import (
+from ansible_collections.monsterstack.swarm.plugins.action._stack_lock import (
     ActionModule,
     stack_state,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.modules import stack_lock
+from ansible_collections.monsterstack.swarm.plugins.modules import _stack_lock
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.run_locks import RunLocks
 
 ANN = lock.Owner("ann", "desk", 100, "boot1 pid:[1]", "555", 1000.0, "machine1")
@@ -249,7 +249,7 @@ def call(
 
 
 def take(swarm: Swarm, who: lock.Owner, stack: str | None = "shop", **more: Any) -> dict[str, Any]:
-    return call(swarm, stack_lock.take_lock, who, stack, **more)
+    return call(swarm, _stack_lock.take_lock, who, stack, **more)
 
 
 # Who gets it
@@ -260,9 +260,9 @@ def test_only_one_of_two_runs_holds_the_lock_until_it_releases_it(swarm: Swarm) 
     assert take(swarm, ANN)["held"], "taking twice is not an obstacle"
     refused = take(swarm, BOB)
     assert (refused["held"], refused["others"][0]["holder"]["user"]) == (False, "ann")
-    call(swarm, stack_lock.unlock, BOB)
+    call(swarm, _stack_lock.unlock, BOB)
     assert swarm.names() == ["shop_lock"], "somebody else's is not given back"
-    call(swarm, stack_lock.unlock, ANN)
+    call(swarm, _stack_lock.unlock, ANN)
     assert not swarm.configs
     assert take(swarm, BOB)["held"]
 
@@ -325,7 +325,7 @@ def test_a_config_whose_name_extends_the_lock_name_does_not_conflict(swarm: Swar
 
 def test_a_foreign_config_with_the_lock_name_is_an_error(swarm: Swarm) -> None:
     swarm.post("/configs/create", {"Name": "shop_lock", "Labels": {}, "Data": ""})
-    with pytest.raises(stack_lock.LockError, match="shop_lock is not a lock"):
+    with pytest.raises(_stack_lock.LockError, match="shop_lock is not a lock"):
         take(swarm, ANN)
 
 
@@ -334,15 +334,15 @@ def test_check_mode_neither_takes_nor_releases_a_lock(swarm: Swarm) -> None:
     assert not swarm.configs
     take(swarm, ANN)
     assert take(swarm, BOB, check=True)["others"]
-    call(swarm, stack_lock.unlock, ANN, check=True)
+    call(swarm, _stack_lock.unlock, ANN, check=True)
     assert swarm.configs
 
 
 def test_only_the_holder_of_a_stack_lock_receives_the_stack_state(swarm: Swarm) -> None:
-    seen = stack_state("shop", call(swarm, stack_lock.take, ANN, envelope_key="k")["sealed"], "k")
+    seen = stack_state("shop", call(swarm, _stack_lock.take, ANN, envelope_key="k")["sealed"], "k")
     assert (seen["secrets"], seen["running"], seen["current"]) == (["shop_pin"], {}, None)
-    assert "sealed" not in call(swarm, stack_lock.take, BOB)
-    assert "sealed" not in call(swarm, stack_lock.take, ANN, None)
+    assert "sealed" not in call(swarm, _stack_lock.take, BOB)
+    assert "sealed" not in call(swarm, _stack_lock.take, ANN, None)
 
 
 # How long it holds
@@ -399,7 +399,7 @@ def test_an_invalid_lease_falls_back_to_the_fixed_age_limit(swarm: Swarm, lease:
     (told,) = take(swarm, BOB)["others"]
     assert told["ends"] == pytest.approx(lock.LONGEST_LEASE, abs=120)
     assert "ends in" in lock.line(told)
-    assert call(swarm, stack_lock.read, BOB)["lines"]
+    assert call(swarm, _stack_lock.read, BOB)["lines"]
     swarm.now += lock.LONGEST_LEASE
     assert take(swarm, BOB)["held"]
 
@@ -506,29 +506,29 @@ def test_taking_a_lock_reports_whether_another_run_held_it_meanwhile(
 def test_read_lists_all_locks(swarm: Swarm) -> None:
     take(swarm, ANN, "shop")
     take(swarm, BOB, "blog")
-    lines = call(swarm, stack_lock.read, ANN)["lines"]
+    lines = call(swarm, _stack_lock.read, ANN)["lines"]
     assert [line.split()[0] for line in lines] == ["blog_lock", "shop_lock"]
 
 
 def test_freeing_by_stack_name_suggests_the_lock_name(swarm: Swarm) -> None:
     take(swarm, ANN)
-    with pytest.raises(stack_lock.LockError, match="Did you mean shop_lock"):
-        call(swarm, stack_lock.free, BOB, name="shop")
+    with pytest.raises(_stack_lock.LockError, match="Did you mean shop_lock"):
+        call(swarm, _stack_lock.free, BOB, name="shop")
 
 
 def test_free_removes_only_a_lock_that_is_not_being_renewed(swarm: Swarm) -> None:
     take(swarm, ANN)
     swarm.while_waiting = lambda: lock.renew(swarm, dataclasses.asdict(ANN))  # type: ignore[attr-defined]
-    with pytest.raises(stack_lock.LockError, match="in use"):
-        call(swarm, stack_lock.free, BOB, name="shop_lock")
+    with pytest.raises(_stack_lock.LockError, match="in use"):
+        call(swarm, _stack_lock.free, BOB, name="shop_lock")
     assert swarm.configs
-    assert call(swarm, stack_lock.free, BOB, name="shop_lock", check=True)["changed"]
+    assert call(swarm, _stack_lock.free, BOB, name="shop_lock", check=True)["changed"]
     assert swarm.configs
     swarm.while_waiting = lambda: None  # type: ignore[attr-defined]
-    assert call(swarm, stack_lock.free, BOB, name="shop_lock")["changed"]
+    assert call(swarm, _stack_lock.free, BOB, name="shop_lock")["changed"]
     assert not swarm.configs
-    with pytest.raises(stack_lock.LockError, match="there is no lock 'shop_lock'"):
-        call(swarm, stack_lock.free, BOB, name="shop_lock")
+    with pytest.raises(_stack_lock.LockError, match="there is no lock 'shop_lock'"):
+        call(swarm, _stack_lock.free, BOB, name="shop_lock")
 
 
 # Renewing
@@ -562,7 +562,7 @@ def test_a_lock_that_a_new_leader_does_not_list_yet_is_not_lost(
         swarm, "get", lambda path, **query: get(path, **query) if swarm.now >= caught_up else []
     )
     if who == "keeper":
-        assert call(swarm, stack_lock.renewed, ANN)["names"] == ["shop_lock"]
+        assert call(swarm, _stack_lock.renewed, ANN)["names"] == ["shop_lock"]
     else:
         renewal.keep()
     assert lock.find_all(swarm)[0].renewed == pytest.approx(caught_up, abs=1)

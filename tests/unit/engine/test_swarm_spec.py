@@ -13,7 +13,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import h
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan import make_plan
 from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan_types import Host
-from ansible_collections.monsterstack.swarm.plugins.modules import swarm_ca, swarm_settings
+from ansible_collections.monsterstack.swarm.plugins.modules import _swarm_ca, _swarm_settings
 
 # GET /swarm of Docker 26.1.5 after `docker swarm init`, and after autolock was switched by the tag
 # 0.1.0 of this collection (community.docker.docker_swarm with autolock_managers alone).
@@ -163,7 +163,7 @@ def settings(engine: Any, check_mode: bool = False, **params: Any) -> dict[str, 
         check_mode=check_mode,
         exit_json=exit_json,
     )
-    run = swarm_ca.run if params.get("ca") else swarm_settings.run
+    run = _swarm_ca.run if params.get("ca") else _swarm_settings.run
     with pytest.raises(LeftError) as left:
         run(module, engine)
     answer: dict[str, Any] = left.value.args[0]

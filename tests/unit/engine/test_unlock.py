@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import waiting
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
-from ansible_collections.monsterstack.swarm.plugins.modules import swarm_unlock
+from ansible_collections.monsterstack.swarm.plugins.modules import _swarm_unlock
 
 SILENT = EngineError(0, "no response within 30 s")
 
@@ -50,11 +50,11 @@ def test_an_unlocked_manager_is_waited_for(
 ) -> None:
     now = iter(range(1000))
     clock = SimpleNamespace(monotonic=lambda: next(now), sleep=lambda _seconds: None)
-    monkeypatch.setattr(swarm_unlock, "time", clock)
+    monkeypatch.setattr(_swarm_unlock, "time", clock)
     monkeypatch.setattr(waiting, "time", clock)
     module: Any = SimpleNamespace(params={"keys": ["SWMKEY-1\n"], "timeout": 120})
     engine: Any = Locked(answer, states)
-    assert swarm_unlock.unlock(module, engine) == told
+    assert _swarm_unlock.unlock(module, engine) == told
 
 
 def test_an_engine_error_during_unlock_is_raised_without_waiting() -> None:
@@ -62,7 +62,7 @@ def test_an_engine_error_during_unlock_is_raised_without_waiting() -> None:
     engine: Any = Locked(EngineError(500, "disk full"), ["pending"])
     began = time.monotonic()
     with pytest.raises(EngineError, match="disk full"):
-        swarm_unlock.unlock(module, engine)
+        _swarm_unlock.unlock(module, engine)
     assert time.monotonic() - began < 5
 
 
@@ -79,5 +79,5 @@ def test_the_next_key_is_tried_after_an_invalid_one() -> None:
     engine: Any = Choosy(None, ["active"])
     keys = ["SWMKEY-1", "SWMKEY-2", "SWMKEY-3"]
     module: Any = SimpleNamespace(params={"keys": keys, "timeout": 5}, fail_json=pytest.fail)
-    assert swarm_unlock.unlock(module, engine) == "active"
+    assert _swarm_unlock.unlock(module, engine) == "active"
     assert tried == keys[:2]

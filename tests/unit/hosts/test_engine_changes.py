@@ -67,7 +67,7 @@ def test_running_engines_set_up_by_others_keep_their_settings_by_default(
         "gather_facts": False,
         "tasks": [
             {
-                f"{COLLECTION}.work_plan": {"roles": ["docker_engine"]},
+                f"{COLLECTION}._work_plan": {"roles": ["docker_engine"]},
                 "register": "plan",
                 "run_once": True,
             },
@@ -96,7 +96,7 @@ def test_invalid_engine_settings_are_rejected_for_the_affected_host(tmp_path: Pa
     facts = machine("m1", None, daemon_json="{}", files={}, python_libraries={"docker": True})
     hosts = {"m1": {}, "w1": {"docker_engine_config": {"live-restore": "{{ true }}"}}}
     task = {
-        f"{COLLECTION}.work_plan": {"roles": ["docker_engine"]},
+        f"{COLLECTION}._work_plan": {"roles": ["docker_engine"]},
         "vars": {"docker_engine_host": facts},
         "run_once": True,
     }
@@ -143,7 +143,7 @@ def test_a_role_is_planned_only_if_the_tags_select_it(
     """Without a plan it would restart the engines without draining them."""
     facts = machine("m1", "c1", daemon_json="{}", files=OURS, python_libraries={"docker": True})
     tasks = [
-        {f"{COLLECTION}.work_plan": {"roles": ["docker_engine"]}, "register": "plan"},
+        {f"{COLLECTION}._work_plan": {"roles": ["docker_engine"]}, "register": "plan"},
         {f"{COLLECTION}.say": {"lines": "turns={{ plan.turns | length }}"}},
     ]
     block = {"block": tasks, "tags": ["always"], "vars": {"docker_engine_host": facts}}
@@ -185,10 +185,10 @@ def test_only_the_host_whose_engine_fails_to_start_is_rolled_back(tmp_path: Path
         "any_errors_fatal": True,
         "tasks": [replaced(task) for task in tasks[first:]],
     }
-    stage = Stage(tmp_path, {f"{COLLECTION}.engine_start": [({}, {"running": True})]})
+    stage = Stage(tmp_path, {f"{COLLECTION}._engine_start": [({}, {"running": True})]})
     done = stage.play([play], hosts={"m1": given, "m2": given, "m3": given})
     text = " ".join(done.output.split())
     assert done.code == 2, text
     assert set(re.findall(r"put back on (\w+)\.", text)) == {"m2"}
-    assert [call["host"] for call in done.of("engine_start")] == ["m2"]
+    assert [call["host"] for call in done.of("_engine_start")] == ["m2"]
     assert re.findall(r"(\w+): the engine does not start", text) == ["m2"]

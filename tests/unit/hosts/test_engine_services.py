@@ -7,7 +7,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import (
     idle,
     metrics_timer,
 )
-from ansible_collections.monsterstack.swarm.plugins.modules import host_info
+from ansible_collections.monsterstack.swarm.plugins.modules import _host_info
 
 IDLE, TIMER = "monsterstack-swarm-idle-timeout.service", "swarm-metrics.timer"
 RESTART = "restart swarm-missed-stops.service"
@@ -44,7 +44,7 @@ def test_stopped_failed_and_disabled_units_are_reported(monkeypatch):
     ]
     block = "Id={}\nLoadState={}\nActiveState={}\nUnitFileState={}\n"
     output = "\n".join(block.format(*unit) for unit in units)
-    monkeypatch.setattr(host_info.commands, "run", lambda _command: (0, output, ""))
-    assert host_info.stopped_units() == ["stopped", "failed", "disabled"]
+    monkeypatch.setattr(_host_info.commands, "run", lambda _command: (0, output, ""))
+    assert _host_info.stopped_units() == ["stopped", "failed", "disabled"]
     output = ""  # without systemd
-    assert host_info.stopped_units() == []
+    assert _host_info.stopped_units() == []

@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
 from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts.firewall import REMOVAL
-from ansible_collections.monsterstack.swarm.plugins.modules import host_firewall
+from ansible_collections.monsterstack.swarm.plugins.modules import _host_firewall
 
 
 class Host:
@@ -50,20 +50,20 @@ class Host:
 @pytest.fixture
 def kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The file for the next boot; what is between two states lies beside it."""
-    monkeypatch.setattr(host_firewall, "RUN", tmp_path / "run")
+    monkeypatch.setattr(_host_firewall, "RUN", tmp_path / "run")
 
     def run(words: list[str]) -> tuple[int, str, str]:
         return Host.last.run(words)
 
     monkeypatch.setattr(commands, "run", run)
     for name in ("NEXT", "PREVIOUS", "REVERTED"):
-        monkeypatch.setattr(host_firewall, name, tmp_path / "run" / f"{name.lower()}.nft")
+        monkeypatch.setattr(_host_firewall, name, tmp_path / "run" / f"{name.lower()}.nft")
     return tmp_path / "kept.nft"
 
 
 def armed(kept: Path, loaded: bool = True) -> Host:
     host = Host(loaded)
-    host_firewall.arm(host, "new rules\n", kept)
+    _host_firewall.arm(host, "new rules\n", kept)
     return host
 
 
@@ -86,14 +86,14 @@ def test_the_timer_is_set_before_the_rules_are_loaded(
     (timer,) = (words for words in host.said if words[0] == "systemd-run")
     assert "--on-active=45s" in timer
     # What it does: the state before is loaded again.
-    assert f"nft --file {host_firewall.PREVIOUS}" in timer[-1]
-    assert host_firewall.PREVIOUS.read_text() == back
+    assert f"nft --file {_host_firewall.PREVIOUS}" in timer[-1]
+    assert _host_firewall.PREVIOUS.read_text() == back
     assert (kept.read_text() if before else None) == before, "nothing is kept before a new login"
 
 
 def test_a_new_login_keeps_the_rules(kept: Path) -> None:
     host = armed(kept)
-    assert host_firewall.confirm(host, "new rules\n", kept) is False
+    assert _host_firewall.confirm(host, "new rules\n", kept) is False
     assert host.order()[-1] == "no timer"
     assert kept.read_text() == "new rules\n"
 
@@ -101,8 +101,8 @@ def test_a_new_login_keeps_the_rules(kept: Path) -> None:
 def test_a_login_after_the_automatic_revert_keeps_the_old_rules(kept: Path) -> None:
     kept.write_text("old rules\n")
     host = armed(kept)
-    host_firewall.NEXT.rename(host_firewall.REVERTED)  # what the timer does first
-    assert host_firewall.confirm(host, "new rules\n", kept) is True
+    _host_firewall.NEXT.rename(_host_firewall.REVERTED)  # what the timer does first
+    assert _host_firewall.confirm(host, "new rules\n", kept) is True
     assert kept.read_text() == "old rules\n"
 
 
@@ -111,4 +111,4 @@ def test_an_interrupted_run_reverts_to_the_original_rules(kept: Path) -> None:
     armed(kept)
     kept.unlink()
     armed(kept)
-    assert host_firewall.PREVIOUS.read_text() == "old rules\n"
+    assert _host_firewall.PREVIOUS.read_text() == "old rules\n"

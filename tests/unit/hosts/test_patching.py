@@ -171,7 +171,7 @@ def test_only_nodes_with_updates_or_a_pending_reboot_are_patched(tmp_path):
 @pytest.mark.extended
 def test_status_queries_updates_only_on_nodes_where_they_are_managed(tmp_path):
     answers = {
-        f"{OURS}.swarm_info": [({}, status_sample.well())],
+        f"{OURS}._swarm_info": [({}, status_sample.well())],
         f"{OURS}._patches_info": [({}, {"pending": asdict(NODES["m2"]), "summary": "<ssl>"})],
     }
     hosts = {"m1": {}, "w1": {"docker_engine_security_updates": "nightly"}}

@@ -30,8 +30,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.records import 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import store as records
 from ansible_collections.monsterstack.swarm.plugins.modules import (
     _images_supply,
+    _registry_login_info,
     _standby_images,
-    registry_login_info,
 )
 from tests.unit import real_registry
 from tests.unit.stand_ins import OURS, Played, Stage, role
@@ -111,10 +111,10 @@ def test_a_node_pulls_with_the_login_of_the_inventory(
             tmp_path,
             monkeypatch,
             [{"address": f"https://{other}/shop", **READS}],
-            {f"{OURS}.image_info": {"references": [f"{other}/shop/web:1.0"]}, "register": "found"},
+            {f"{OURS}._image_info": {"references": [f"{other}/shop/web:1.0"]}, "register": "found"},
             {"ansible.builtin.debug": {"msg": "digest={{ found.images[0].digest }}"}},
             {
-                f"{OURS}.service_logins": {"registries": [place.registry, other]},
+                f"{OURS}._service_logins": {"registries": [place.registry, other]},
                 "register": "given",
             },
             {"ansible.builtin.debug": {"msg": "given={{ given.services }}"}},
@@ -138,9 +138,9 @@ def test_an_image_lookup_can_use_logins_that_are_not_stored(
         tmp_path,
         monkeypatch,
         [],
-        {f"{OURS}.image_info": wanted, "register": "without"},
+        {f"{OURS}._image_info": wanted, "register": "without"},
         {
-            f"{OURS}.image_info": {**wanted, "logins": [{"address": other, **READS}]},
+            f"{OURS}._image_info": {**wanted, "logins": [{"address": other, **READS}]},
             "register": "with",
         },
         {
@@ -171,7 +171,7 @@ def test_a_login_check_distinguishes_unauthorized_from_unreachable(
     engine = Engine(place.engine)
     silent = {"address": "127.0.0.1:9", **READS}
     answers = [
-        registry_login_info.ask(engine, login)["error"]
+        _registry_login_info.ask(engine, login)["error"]
         for login in (
             {"address": place.registry, **READS},
             {"address": place.registry, "username": "deploy", "password": "wrong"},

@@ -138,11 +138,11 @@ def found(exists: bool) -> Answers:
     info = {"engine": {"installed": True, "running": True}, "swarm": {"state": "inactive"}}
     plan = {"exists": exists, "primary": "m1", "cluster_id": "c", "silent": []}
     return {
-        f"{OURS}.preflight": [({}, {})],
-        f"{OURS}.host_info": [({}, {**info, "addresses": [], "stacks": {}})],
-        f"{OURS}.cluster_plan": [({}, plan)],
-        f"{OURS}.credentials_plan": [({}, {"folder": "/nowhere", "kept": {}})],
-        f"{OURS}.stack_release": [({}, {"failed": True, "msg": "asked the cluster"})],
+        f"{OURS}._preflight": [({}, {})],
+        f"{OURS}._host_info": [({}, {**info, "addresses": [], "stacks": {}})],
+        f"{OURS}._cluster_plan": [({}, plan)],
+        f"{OURS}._credentials_plan": [({}, {"folder": "/nowhere", "kept": {}})],
+        f"{OURS}._stack_release": [({}, {"failed": True, "msg": "asked the cluster"})],
     }
 
 
@@ -171,8 +171,8 @@ def test_the_lint_contacts_hosts_only_with_the_cluster_key_or_on_request(
     words += [part for word in typed for part in ("-e", word)]
     done = stage.play("lint.yml", *words, hosts=AWAY)
     assert said in done.output, done.output
-    assert bool(done.of("host_info")) == asks
-    refuses = [call["args"]["needs_cluster"] for call in done.of("cluster_plan")]
+    assert bool(done.of("_host_info")) == asks
+    refuses = [call["args"]["needs_cluster"] for call in done.of("_cluster_plan")]
     assert refuses == ([typed == ["offline=false"]] if asks else [])
 
 
@@ -187,10 +187,10 @@ module.exit_json(errors=[], notices=[], summary="no errors, 1 warning", findings
 
 @pytest.mark.extended
 def test_findings_from_a_cluster_are_written_to_the_report(tmp_path: Path) -> None:
-    stage = Stage(tmp_path, {}, {"stack_lint": FOUND})
+    stage = Stage(tmp_path, {}, {"_stack_lint": FOUND})
     words: dict[str, Any] = {"stack": "shop", "compose": {"services": {"web": {}}}}
     words["report"] = str(tmp_path / "lint.json")
-    task = {"name": "Lint", f"{OURS}.stack_lint": words}
+    task = {"name": "Lint", f"{OURS}._stack_lint": words}
     done = stage.play([{"hosts": "managers", "gather_facts": False, "tasks": [task]}])
     assert "The stack shop with 1 service: no errors, 1 warning.\n" in done.output
     report = json.loads((tmp_path / "lint.json").read_text())

@@ -12,7 +12,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.subnets i
     Pool,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import staging
-from ansible_collections.monsterstack.swarm.plugins.modules import swarm_info
+from ansible_collections.monsterstack.swarm.plugins.modules import _swarm_info
 
 NODES = ("n1", "n2", "n3")
 OF_INIT = Path(__file__).resolve().parents[3] / "examples/project/inventory/group_vars/all"
@@ -82,7 +82,7 @@ class Swarm:
         return any("network-full" in line for line in cluster_lint.run(self, params)["errors"])
 
     def warned(self):
-        found = swarm_info.read_swarm(self, with_neighbours=True)["neighbours"]
+        found = _swarm_info.read_swarm(self, with_neighbours=True)["neighbours"]
         return [one["where"] for one in found if one["rule"] == subnets.CHECK]
 
 

@@ -14,12 +14,12 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes imp
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import services
 from ansible_collections.monsterstack.swarm.plugins.modules import (
-    job_absent,
-    node_drain,
-    service_restart,
-    service_spread,
-    stack_state,
-    swarm_members,
+    _job_absent,
+    _node_drain,
+    _service_restart,
+    _service_spread,
+    _stack_state,
+    _swarm_members,
 )
 
 LONG_AGO = "2026-01-01T00:00:00Z"
@@ -189,7 +189,7 @@ def call(work: Any, swarm: FakeSwarm, node: str = "w1", **params: Any) -> dict[s
         check_mode=check_mode,
     )
     engine: Any = swarm
-    result: dict[str, Any] = work(module, engine, node_drain.find(engine, node))
+    result: dict[str, Any] = work(module, engine, _node_drain.find(engine, node))
     return result
 
 
@@ -201,25 +201,25 @@ def spec(swarm: FakeSwarm, node: str = "w1") -> tuple[str, dict[str, str]]:
 def test_a_service_with_all_tasks_on_the_node_is_moved_before_the_drain(swarm: FakeSwarm) -> None:
     swarm.add_service("page", "w1", "w1", "w1")
     swarm.add_service("half", "w1", "w2")
-    result = call(node_drain.drained, swarm)
+    result = call(_node_drain.drained, swarm)
     assert swarm.log == ["w1 worker pause", "roll page", "w1 worker drain"]
     assert result["changed"]
     assert [line.split(":")[0] for line in result["moves"]] == ["half", "page"]
     assert {task["NodeID"] for task in swarm.running()} == {"w2"}
     assert spec(swarm) == ("drain", {MAINTENANCE: "active"})
 
-    result = call(node_drain.restored, swarm)
+    result = call(_node_drain.restored, swarm)
     assert (result["changed"], result["was"]) == (True, "active")
     assert spec(swarm) == ("active", {})
-    assert not call(node_drain.restored, swarm)["changed"]
+    assert not call(_node_drain.restored, swarm)["changed"]
 
 
 def test_a_service_pinned_to_the_node_runs_again_after_reactivation(swarm: FakeSwarm) -> None:
     swarm.add_service("redis", "w1", order="stop-first", Constraints=["node.id == w1"])
-    result = call(node_drain.drained, swarm)
+    result = call(_node_drain.drained, swarm)
     assert "redis: can run only on this node" in result["moves"][0]
     assert swarm.running()[0]["Status"]["State"] == "pending"
-    call(node_drain.restored, swarm)
+    call(_node_drain.restored, swarm)
     assert swarm.running()[0]["NodeID"] == "w1"
 
 
@@ -229,39 +229,39 @@ def test_a_global_service_that_may_not_run_here_is_not_waited_for(
 ) -> None:
     swarm.add_service("gpu", Constraints=[f"node.id == {place}"])
     swarm.services["gpu"]["Spec"]["Mode"] = {"Global": {}}
-    call(node_drain.drained, swarm)
-    call(node_drain.restored, swarm)
+    call(_node_drain.drained, swarm)
+    call(_node_drain.restored, swarm)
     assert spec(swarm) == ("active", {})
 
 
 def test_a_drain_that_times_out_reactivates_the_node(swarm: FakeSwarm) -> None:
     swarm.add_service("page", "w1", "w2")
     swarm.stuck = True
-    with pytest.raises(node_drain.DrainError, match=r"availability is active again: after 0 s 1"):
-        call(node_drain.drained, swarm)
+    with pytest.raises(_node_drain.DrainError, match=r"availability is active again: after 0 s 1"):
+        call(_node_drain.drained, swarm)
     assert spec(swarm) == ("active", {})
 
 
 def test_a_manually_drained_node_stays_drained(swarm: FakeSwarm) -> None:
     swarm.nodes["w1"]["Spec"]["Availability"] = "drain"
-    assert not call(node_drain.drained, swarm)["changed"]
-    assert not call(node_drain.restored, swarm)["changed"]
+    assert not call(_node_drain.drained, swarm)["changed"]
+    assert not call(_node_drain.restored, swarm)["changed"]
     assert swarm.log == []
 
 
 def test_an_interrupted_drain_resumes_and_keeps_the_original_availability(swarm: FakeSwarm) -> None:
     swarm.nodes["w1"]["Spec"].update(Availability="pause", Labels={MAINTENANCE: "active"})
     swarm.add_service("page", "w1")
-    assert call(node_drain.drained, swarm)["was"] == "active"
-    call(node_drain.restored, swarm)
+    assert call(_node_drain.drained, swarm)["was"] == "active"
+    call(_node_drain.restored, swarm)
     assert spec(swarm) == ("active", {})
 
 
 def test_a_node_that_is_down_is_not_reactivated(swarm: FakeSwarm) -> None:
     swarm.nodes["w1"]["Spec"].update(Availability="drain", Labels={MAINTENANCE: "active"})
     swarm.nodes["w1"]["Status"]["State"] = "down"
-    with pytest.raises(node_drain.DrainError, match="the swarm lists it as down"):
-        call(node_drain.restored, swarm)
+    with pytest.raises(_node_drain.DrainError, match="the swarm lists it as down"):
+        call(_node_drain.restored, swarm)
     assert spec(swarm) == ("drain", {MAINTENANCE: "active"})
 
 
@@ -289,12 +289,12 @@ def test_quorum_is_checked_again_after_the_tasks_have_moved(
     """Another manager goes while the work of this one moves off, which may take minutes."""
 
     def moved(*_arguments: Any) -> None:
-        node_drain.set_availability(swarm, "m2", "drain", "active")  # type: ignore[arg-type]
+        _node_drain.set_availability(swarm, "m2", "drain", "active")  # type: ignore[arg-type]
         no_quorum(swarm)
 
-    monkeypatch.setattr(node_drain, "move_all", moved)
-    with pytest.raises(node_drain.DrainError, match=r"m2 was not drained.*m2 must stay"):
-        call(node_drain.drained, swarm, "m2")
+    monkeypatch.setattr(_node_drain, "move_all", moved)
+    with pytest.raises(_node_drain.DrainError, match=r"m2 was not drained.*m2 must stay"):
+        call(_node_drain.drained, swarm, "m2")
     assert spec(swarm, "m2") == ("active", {})
 
 
@@ -318,14 +318,14 @@ def test_an_unsafe_drain_is_rejected_and_force_overrides_all_but_quorum(
 ) -> None:
     prepare(swarm)
     for check_mode in (True, False):
-        with pytest.raises(node_drain.DrainError, match=said):
-            call(node_drain.drained, swarm, node, check_mode=check_mode)
+        with pytest.raises(_node_drain.DrainError, match=said):
+            call(_node_drain.drained, swarm, node, check_mode=check_mode)
     assert swarm.log == []
     if can_be_forced:
-        assert call(node_drain.drained, swarm, node, check_mode=True, force=True)["changed"]
+        assert call(_node_drain.drained, swarm, node, check_mode=True, force=True)["changed"]
         assert swarm.log == []
         # A forced drain does not wait for tasks that cannot start elsewhere.
-        assert call(node_drain.drained, swarm, node, force=True)["changed"]
+        assert call(_node_drain.drained, swarm, node, force=True)["changed"]
         assert spec(swarm, node) == ("drain", {MAINTENANCE: "active"})
         assert not swarm.running(NodeID=node)
 
@@ -340,9 +340,11 @@ def test_a_global_service_failing_on_another_node_does_not_block_reactivation(
     for task in swarm.tasks:
         if task["NodeID"] == "w2":
             task["DesiredState"], task["Status"]["State"] = "shutdown", "failed"
-    call(node_drain.restored, swarm)
-    with pytest.raises(node_drain.DrainError, match="w2 was reactivated, but after 0 s agent: 0/1"):
-        call(node_drain.restored, swarm, "w2")
+    call(_node_drain.restored, swarm)
+    with pytest.raises(
+        _node_drain.DrainError, match="w2 was reactivated, but after 0 s agent: 0/1"
+    ):
+        call(_node_drain.restored, swarm, "w2")
 
 
 def test_a_manager_due_for_demotion_can_be_drained_when_only_two_are_left(swarm: FakeSwarm) -> None:
@@ -350,22 +352,22 @@ def test_a_manager_due_for_demotion_can_be_drained_when_only_two_are_left(swarm:
     demoted."""
     no_quorum(swarm)
     del swarm.nodes["m3"]
-    with pytest.raises(node_drain.DrainError, match="m2 must stay"):
-        call(node_drain.drained, swarm, "m2", check_mode=True)
-    assert call(node_drain.drained, swarm, "m2", check_mode=True, demoted=True)["changed"]
+    with pytest.raises(_node_drain.DrainError, match="m2 must stay"):
+        call(_node_drain.drained, swarm, "m2", check_mode=True)
+    assert call(_node_drain.drained, swarm, "m2", check_mode=True, demoted=True)["changed"]
 
 
 def test_an_ambiguous_hostname_is_rejected(swarm: FakeSwarm) -> None:
     swarm.add_node("twin", "worker")
     swarm.nodes["twin"]["Description"]["Hostname"] = "w1"
     engine: Any = swarm
-    with pytest.raises(node_drain.DrainError, match="more than once"):
-        node_drain.find(engine, "w1")
+    with pytest.raises(_node_drain.DrainError, match="more than once"):
+        _node_drain.find(engine, "w1")
 
 
-def members(swarm: FakeSwarm, check_mode: bool = False) -> swarm_members.Members:
+def members(swarm: FakeSwarm, check_mode: bool = False) -> _swarm_members.Members:
     engine: Any = swarm
-    return swarm_members.Members(engine, 0.2, check_mode)
+    return _swarm_members.Members(engine, 0.2, check_mode)
 
 
 def test_promotion_and_demotion_change_the_role_and_are_idempotent(swarm: FakeSwarm) -> None:
@@ -403,30 +405,30 @@ def test_a_manager_dropped_by_force_new_cluster_is_removed_without_demotion(
     assert "m3" not in swarm.nodes
 
 
-def lives(one: swarm_members.Members, _swarm: FakeSwarm) -> None:
+def lives(one: _swarm_members.Members, _swarm: FakeSwarm) -> None:
     one.remove("w1")
 
 
-def itself(one: swarm_members.Members, _swarm: FakeSwarm) -> None:
+def itself(one: _swarm_members.Members, _swarm: FakeSwarm) -> None:
     one.demote("m1")
 
 
-def below_quorum(one: swarm_members.Members, swarm: FakeSwarm) -> None:
+def below_quorum(one: _swarm_members.Members, swarm: FakeSwarm) -> None:
     no_quorum(swarm)
     one.demote("m2")
 
 
-def dead_promoted(one: swarm_members.Members, swarm: FakeSwarm) -> None:
+def dead_promoted(one: _swarm_members.Members, swarm: FakeSwarm) -> None:
     swarm.nodes["w1"]["Status"]["State"] = "down"
     one.promote("w1")
 
 
-def not_effective(one: swarm_members.Members, swarm: FakeSwarm) -> None:
+def not_effective(one: _swarm_members.Members, swarm: FakeSwarm) -> None:
     swarm.stuck = True
     one.demote("m2")
 
 
-MEMBERS: dict[str, tuple[Callable[[swarm_members.Members, FakeSwarm], None], str]] = {
+MEMBERS: dict[str, tuple[Callable[[_swarm_members.Members, FakeSwarm], None], str]] = {
     "a node that answers is not removed": (lives, "w1 is not removed"),
     "the one that it runs on": (itself, "m1 cannot make itself a worker"),
     "below quorum": (below_quorum, "m2 must stay a manager"),
@@ -437,9 +439,9 @@ MEMBERS: dict[str, tuple[Callable[[swarm_members.Members, FakeSwarm], None], str
 
 @pytest.mark.parametrize(("step", "said"), MEMBERS.values(), ids=MEMBERS)
 def test_an_unsafe_or_ineffective_membership_change_raises_an_error(
-    swarm: FakeSwarm, step: Callable[[swarm_members.Members, FakeSwarm], None], said: str
+    swarm: FakeSwarm, step: Callable[[_swarm_members.Members, FakeSwarm], None], said: str
 ) -> None:
-    with pytest.raises(swarm_members.MemberError, match=said):
+    with pytest.raises(_swarm_members.MemberError, match=said):
         step(members(swarm), swarm)
 
 
@@ -455,7 +457,7 @@ def spread(
     swarm: FakeSwarm,
     services: list[str] | None = None,
     check_mode: bool = False,
-    work: Callable[[Any, Any], None] = service_spread.run,
+    work: Callable[[Any, Any], None] = _service_spread.run,
 ) -> dict[str, Any]:
     def end(**result: Any) -> None:
         raise EndedError(**result)
@@ -503,11 +505,11 @@ def test_rebalancing_an_unknown_service_fails_and_lists_the_known_ones(swarm: Fa
     )
     engine: Any = swarm
     with pytest.raises(services.ServiceError, match="no service pgae: it has page"):
-        service_spread.run(module, engine)
+        _service_spread.run(module, engine)
 
 
 def restart(swarm: FakeSwarm, *names: str, check_mode: bool = False) -> dict[str, Any]:
-    return spread(swarm, list(names) or None, check_mode, service_restart.run)
+    return spread(swarm, list(names) or None, check_mode, _service_restart.run)
 
 
 def test_a_restart_replaces_every_task_and_nothing_else(swarm: FakeSwarm) -> None:
@@ -563,7 +565,7 @@ def test_a_restart_that_fails_leaves_the_services_after_it_alone(swarm: FakeSwar
     module: Any = SimpleNamespace(params=params, check_mode=False)
     engine: Any = swarm
     with pytest.raises(services.ServiceError, match=r"page: paused.* were left alone"):
-        service_restart.run(module, engine)
+        _service_restart.run(module, engine)
     assert swarm.log == ["roll s_page"]
 
 
@@ -583,12 +585,12 @@ def test_a_leftover_migration_job_is_removed_only_after_it_completes(swarm: Fake
     with pytest.raises(
         services.ServiceError, match="shop_migrate of an earlier run is still running"
     ):
-        job_absent.run(module, engine)
+        _job_absent.run(module, engine)
     assert swarm.log == []
     swarm.tasks[0]["Status"]["State"] = "complete"
-    assert job_absent.run(module, engine) == ["shop_migrate of an earlier run is removed"]
+    assert _job_absent.run(module, engine) == ["shop_migrate of an earlier run is removed"]
     assert swarm.log == ["delete shop_migrate"]
-    assert job_absent.run(module, engine) == []
+    assert _job_absent.run(module, engine) == []
 
 
 def test_stopping_a_stack_keeps_failing_while_its_containers_still_run(swarm: FakeSwarm) -> None:
@@ -599,4 +601,4 @@ def test_stopping_a_stack_keeps_failing_while_its_containers_still_run(swarm: Fa
     module = asked(stack="shop", state="stopped")
     for _time in ("first", "again"):
         with pytest.raises(services.ServiceError, match="db: still ending after"):
-            stack_state.run(module, engine)
+            _stack_state.run(module, engine)

@@ -38,13 +38,13 @@ TURNS: dict[str, tuple[str, dict[str, Any], list[str], str]] = {
 def turn(tmp_path: Path, work: list[dict[str, Any]], said: dict[str, Any], **more: Any) -> Played:
     """The turn of w1 with a file of these tasks; `said` is what the node says after them."""
     answers: Answers = {
-        f"{OURS}.stack_lock": [({}, {})],
-        f"{OURS}.host_info": [({}, said)],
-        f"{OURS}.node_drain": [
+        f"{OURS}._stack_lock": [({}, {})],
+        f"{OURS}._host_info": [({}, said)],
+        f"{OURS}._node_drain": [
             ({"state": "drained"}, {"moves": ["web moves to w2"], "seconds": 3}),
             ({"state": "restored"}, {"availability": "active"}),
         ],
-        f"{OURS}.availability_probe": [
+        f"{OURS}._availability_probe": [
             ({"state": "started"}, {"pid": 7}),
             ({}, {"report": {"failed": 0, "requests": 90, "longest_gap": 0.1}, "lines": ["x"]}),
         ],
@@ -76,13 +76,13 @@ def test_a_node_is_reactivated_after_maintenance_if_its_engine_responds(
     tmp_path: Path, work: str, said: dict[str, Any], asked: list[str], told: str
 ) -> None:
     done = turn(tmp_path, [{"name": "Own work", "ansible.builtin.command": work}], said)
-    assert [call["args"]["state"] for call in done.of("node_drain")] == asked, done.output
+    assert [call["args"]["state"] for call in done.of("_node_drain")] == asked, done.output
     text = " ".join(done.output.split())
     assert done.code == (2 if told else 0), done.output
     assert told in re.sub(r"(?<= -i )\S+", "HOSTS", text)
     # The lock is the whole run's, and the probe sees the node come back.
-    assert [call["args"]["state"] for call in done.of("stack_lock")] == ["taken"]
-    assert done.order("availability_probe", "node_drain")[-1] == "availability_probe"
+    assert [call["args"]["state"] for call in done.of("_stack_lock")] == ["taken"]
+    assert done.order("_availability_probe", "_node_drain")[-1] == "_availability_probe"
     if not told:
         assert "w1: drained after 3 s, active, through the other nodes 0 of 90 requests" in text
 
@@ -99,7 +99,7 @@ def test_an_unparsable_task_file_drains_no_node(tmp_path: Path, task: dict[str, 
     done = turn(tmp_path, [task], WELL)
     assert done.code != 0, done.output
     assert "own.yml" in done.output
-    assert done.of("node_drain") == []
+    assert done.of("_node_drain") == []
 
 
 @pytest.mark.extended
@@ -118,7 +118,7 @@ def test_a_node_is_reactivated_after_a_missing_include(tmp_path: Path) -> None:
     """Ansible names no failed task for a missing include. The rescue must work without one."""
     done = turn(tmp_path, [{"ansible.builtin.include_tasks": "missing.yml"}], WELL)
     assert done.code == 2, done.output
-    assert [call["args"]["state"] for call in done.of("node_drain")] == ["drained", "restored"]
+    assert [call["args"]["state"] for call in done.of("_node_drain")] == ["drained", "restored"]
     assert "It takes tasks as before (active)." in " ".join(done.output.split())
 
 

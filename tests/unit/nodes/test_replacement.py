@@ -89,7 +89,7 @@ class Swarm:
         for name in self.STAND_INS:
             routes[f"POST /stage/{name}"] = partial(self._respond, name)
 
-    STAND_INS = ("host_info", "step", "fill", "_registry_refill", "swarm_members")
+    STAND_INS = ("_host_info", "step", "fill", "_registry_refill", "_swarm_members")
 
     def _respond(self, name, call):
         return getattr(self, f"_{name.lstrip('_')}")(call.body)
@@ -97,11 +97,11 @@ class Swarm:
     def _set_stage(self):
         (self.folder / "stacks/shop").mkdir(parents=True)
         (self.folder / "stacks/shop/compose.yml").write_text("services: {web: {image: 'web:1'}}")
-        quiet = ("stack_lock", "stack_verdict", "swarm_nodes", "_container_save")
+        quiet = ("_stack_lock", "stack_verdict", "_swarm_nodes", "_container_save")
         answers = {f"{OURS}.{name}": [({}, {})] for name in quiet}
         answers |= {
-            f"{OURS}.credentials_plan": [({}, {"folder": str(self.folder), "kept": {}})],
-            f"{OURS}.work_plan": [({}, {"work": {}, "turns": [], "lock": False})],
+            f"{OURS}._credentials_plan": [({}, {"folder": str(self.folder), "kept": {}})],
+            f"{OURS}._work_plan": [({}, {"work": {}, "turns": [], "lock": False})],
             f"{OURS}._volume_backup_info": [({}, {"snapshots": self.snapshots})],
         }
         self.stage = stage = Stage(self.folder / "stage", answers)

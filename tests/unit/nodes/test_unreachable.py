@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import outage, smoke
-from ansible_collections.monsterstack.swarm.plugins.modules import stack_absent
+from ansible_collections.monsterstack.swarm.plugins.modules import _stack_absent
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.tags import selects
 from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 from ansible_collections.monsterstack.swarm.tests.unit.nodes.test_plan import node
@@ -44,10 +44,10 @@ class Outage:
             proxy = f"-o ProxyCommand=\"sh -c 'echo {name} >>{self.attempts}'\""
             self.hosts[name] |= {"ansible_connection": "ssh", "ansible_ssh_extra_args": proxy}
         usual = {
-            f"{OURS}.credentials_plan": [({}, {"folder": str(folder), "kept": {}})],
-            f"{OURS}.stack_lock": [({}, {})],
+            f"{OURS}._credentials_plan": [({}, {"folder": str(folder), "kept": {}})],
+            f"{OURS}._stack_lock": [({}, {})],
         }
-        modules = {"host_info": MODULE.format(json.dumps(facts))}
+        modules = {"_host_info": MODULE.format(json.dumps(facts))}
         self.stage = Stage(folder / "stage", {**usual, **answers}, modules)
 
     def route(self, module, answer):
@@ -73,11 +73,11 @@ def plays_of(name):
 
 @pytest.mark.extended
 def test_an_operation_succeeds_without_the_first_manager_and_a_worker(tmp_path):
-    cluster = Outage(tmp_path, {f"{OURS}.stack_state": [({}, {})]}, "m2", ("m1", "w1"))
+    cluster = Outage(tmp_path, {f"{OURS}._stack_state": [({}, {})]}, "m2", ("m1", "w1"))
     cluster.stage.callback = CONCISE
     done, result = cluster.play("stop.yml")
     assert done.code == 0, done.output
-    assert [call["host"] for call in done.of("stack_state")] == ["m2"]
+    assert [call["host"] for call in done.of("_stack_state")] == ["m2"]
     assert (result["succeeded"], result["errors"]) == (True, [])
     assert sorted(result["unreachable"]) == ["m1", "w1"]
     assert (cluster.junit.get("failures"), len(cluster.junit.findall(".//skipped"))) == ("0", 2)
@@ -89,7 +89,7 @@ def test_an_operation_succeeds_without_the_first_manager_and_a_worker(tmp_path):
 
 @pytest.mark.extended
 def test_an_unreachable_node_does_not_hide_a_failed_operation(tmp_path):
-    cluster = Outage(tmp_path, {f"{OURS}.stack_state": [({}, {"failed": True, "msg": "no"})]})
+    cluster = Outage(tmp_path, {f"{OURS}._stack_state": [({}, {"failed": True, "msg": "no"})]})
     done, result = cluster.play("stop.yml")
     assert done.code == 2, done.output
     assert (result["succeeded"], result["unreachable"]) == (False, ["w1"])
@@ -99,12 +99,12 @@ def test_an_unreachable_node_does_not_hide_a_failed_operation(tmp_path):
 
 @pytest.mark.extended
 def test_a_run_fails_if_no_node_responds(tmp_path):
-    cluster = Outage(tmp_path, {f"{OURS}.stack_state": [({}, {})]}, down=("m1", "w1"))
+    cluster = Outage(tmp_path, {f"{OURS}._stack_state": [({}, {})]}, down=("m1", "w1"))
     done, result = cluster.play("stop.yml")
     assert done.code == 2, done.output
     assert (result["succeeded"], sorted(result["unreachable"])) == (False, ["m1", "w1"])
     assert "SSH key" in result["errors"][0]
-    assert not done.of("stack_lock")
+    assert not done.of("_stack_lock")
 
 
 @pytest.mark.parametrize(
@@ -112,7 +112,7 @@ def test_a_run_fails_if_no_node_responds(tmp_path):
 )
 @pytest.mark.extended
 def test_an_unreachable_node_fails_site_yml_but_not_an_images_only_run(tmp_path, options, code):
-    work = {f"{OURS}.work_plan": [({}, {"work": {}, "turns": [], "lock": False})]}
+    work = {f"{OURS}._work_plan": [({}, {"work": {}, "turns": [], "lock": False})]}
     done, result = Outage(tmp_path, work).play(plays_of("site.yml")[:1], *options)
     assert done.code == code, done.output
     assert (result["succeeded"], result["unreachable"]) == (code == 0, ["w1"])
@@ -171,7 +171,7 @@ def test_old_images_stay_on_a_node_that_went_down_during_the_release(tmp_path):
 @pytest.mark.extended
 def test_logs_succeed_if_at_least_one_node_responds(tmp_path, down, code):
     cluster = Outage(tmp_path, {}, down=down)
-    cluster.route("stack_logs_info", {"lines": [], "services": ["web"], "notes": []})
+    cluster.route("_stack_logs_info", {"lines": [], "services": ["web"], "notes": []})
     done, result = cluster.play("logs.yml")
     assert done.code == code, done.output
     assert (result["succeeded"], sorted(result["unreachable"])) == (code == 0, down)
@@ -188,7 +188,7 @@ TEARDOWNS = {
 def test_a_teardown_fails_only_for_volumes_that_it_cannot_remove(tmp_path, volume_nodes, code):
     removed = {"removed": [], "left": [], "tag": None, "volume_nodes": volume_nodes}
     answers = {
-        f"{OURS}.stack_absent": [({}, removed)],
+        f"{OURS}._stack_absent": [({}, removed)],
         "community.docker.docker_swarm_service": [({}, {})],
         "community.docker.docker_swarm": [({}, {})],
     }
@@ -196,7 +196,7 @@ def test_a_teardown_fails_only_for_volumes_that_it_cannot_remove(tmp_path, volum
     done, result = cluster.play("teardown.yml", "-e", "confirm=shop volumes=true")
     assert done.code == code, done.output
     assert ["w1" in line for line in result["errors"]] == [True] * bool(code)
-    assert [call["host"] for call in done.of("stack_absent")] == ["m1", "m1"]
+    assert [call["host"] for call in done.of("_stack_absent")] == ["m1", "m1"]
     assert cluster.attempts.read_text().split() == ["w1"]
 
 
@@ -221,7 +221,7 @@ NFS = {"VolumeOptions": {"DriverConfig": {"Options": {"type": "nfs"}}}}
 )
 def test_only_local_volumes_are_located_on_their_pinned_node_or_on_any(mount, nodes):
     service = {"Spec": {"TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}}
-    assert stack_absent.volume_nodes(Nodes(), [service]) == nodes
+    assert _stack_absent.volume_nodes(Nodes(), [service]) == nodes
 
 
 SMOKE = {"nodes": ["m1", "w1"], "addresses": ["a1", "a2"], "inside": ["i1", "i2"], "port": 80}

@@ -191,7 +191,7 @@ def test_a_rescued_smoke_test_gives_its_advice_once(tmp_path, monkeypatch):
         closed.bind(("127.0.0.1", 0))
         smoke = {"addresses": ["127.0.0.1"], "port": closed.getsockname()[1], "timeout": 1}
         smoke |= {"asked_from": "controller", "checks": [{"name": "page", "path": "/"}]}
-        block = [{f"{OURS}.http_smoke": smoke, "register": "smoked"}]
+        block = [{f"{OURS}._http_smoke": smoke, "register": "smoked"}]
         rescue = [{f"{OURS}.say": {"refuse": True, "lines": "{{ smoked.findings }}"}}]
         done, lines = play(tmp_path, [{"block": block, "rescue": rescue}], "--limit=m1")
     assert done.code == 2, done.output

@@ -16,9 +16,9 @@ PROJECT = Path(__file__).resolve().parents[3]
 REFUSALS = {"one_line": ["it is wrong: 'so'"], "two_lines": ["a first thing", "a second thing"]}
 # A module without an action of its own, one that waits on the manager, and the locks.
 FAILING: dict[str, dict[str, Any]] = {
-    "swarm_nodes": {"nodes": [{"hostname": "w1"}]},
-    "node_drain": {"node": "w1", "state": "drained"},
-    "stack_lock": {"scope": "cluster", "state": "taken"},
+    "_swarm_nodes": {"nodes": [{"hostname": "w1"}]},
+    "_node_drain": {"node": "w1", "state": "drained"},
+    "_stack_lock": {"scope": "cluster", "state": "taken"},
 }
 INVENTORY = {
     # Two refusals, so that the text has more than one line.

@@ -172,7 +172,7 @@ INCLUDE = {"import_tasks", "include_tasks"}
 ROLES = {"import_role", "include_role"}
 PURE = {"add_host", "assert", "fail", "meta", "set_fact", *INCLUDE}
 ON_CONTROLLER = {"copy", "file"}
-STATE_READ = {"stack_lock", "stack_release"}  # with state=read
+STATE_READ = {"_stack_lock", "_stack_release"}  # with state=read
 KEYWORDS = frozenset(
     [
         "name",
@@ -308,22 +308,22 @@ REPORTS_CHANGE = re.compile(r"changed(?:=|\": )(?!False\b)")
 WORDS = load(ROOT / "playbooks/vars/words.yml")["words"]
 # Each row: a task, and whether it counts as one that may change a host.
 TASKS: dict[str, tuple[dict[str, Any], bool]] = {
-    "a look": ({"monsterstack.swarm.host_info": {}}, False),
-    "a lock": ({"monsterstack.swarm.stack_lock": {"state": "taken"}}, True),
-    "the locks": ({"monsterstack.swarm.stack_lock": {"state": "read"}}, False),
+    "a look": ({"monsterstack.swarm._host_info": {}}, False),
+    "a lock": ({"monsterstack.swarm._stack_lock": {"state": "taken"}}, True),
+    "the locks": ({"monsterstack.swarm._stack_lock": {"state": "read"}}, False),
     "a lock of a run that means to work": (
         {
-            "monsterstack.swarm.stack_lock": {"state": "taken"},
+            "monsterstack.swarm._stack_lock": {"state": "taken"},
             "when": "survey_lock | length > 0 and x",
         },
         False,
     ),
     "the same, as this run does": (
-        {"monsterstack.swarm.stack_lock": {"state": "taken"}, "when": "survey_start and x"},
+        {"monsterstack.swarm._stack_lock": {"state": "taken"}, "when": "survey_start and x"},
         True,
     ),
     "only with a word": (
-        {"monsterstack.swarm.stack_lock": {"state": "freed"}, "when": "release_lock is defined"},
+        {"monsterstack.swarm._stack_lock": {"state": "freed"}, "when": "release_lock is defined"},
         False,
     ),
     "another condition": ({"ansible.builtin.reboot": {}, "when": "not x | default(false)"}, True),
@@ -342,7 +342,7 @@ TASKS: dict[str, tuple[dict[str, Any], bool]] = {
         {"ansible.builtin.import_role": {"name": "x.docker_engine", "tasks_from": "upgrade.yml"}},
         True,
     ),
-    "a module that reports changes": ({"monsterstack.swarm.node_drain": {}}, True),
+    "a module that reports changes": ({"monsterstack.swarm._node_drain": {}}, True),
 }  # fmt: skip
 
 

@@ -1,6 +1,6 @@
 """Ansible drops a repeated warning only if its text is the same."""
 
-from ansible_collections.monsterstack.swarm.plugins.action.preflight import _result
+from ansible_collections.monsterstack.swarm.plugins.action._preflight import _result
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import warning
 

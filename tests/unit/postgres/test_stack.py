@@ -223,10 +223,10 @@ def test_site_releases_postgres_first_and_then_creates_the_database(tmp_path, re
     assert request["passwords"] == {"shop_main": password}
     assert int(request["release"]) == 1  # a restore point, although the stack has no job
     assert (request["connections"], "extensions" in request) == ({"shop_main": 5}, False)
-    stored = [call["args"].get("secrets", {}).get("dsn") for call in done.of("stack_secrets")]
+    stored = [call["args"].get("secrets", {}).get("dsn") for call in done.of("_stack_secrets")]
     assert f"p={password}" in stored
-    assert "postgresql://shop_main:" in str(done.of("stack_release"))
-    assert password not in done.output + str(done.of("stack_release"))
+    assert "postgresql://shop_main:" in str(done.of("_stack_release"))
+    assert password not in done.output + str(done.of("_stack_release"))
 
 
 @pytest.mark.extended

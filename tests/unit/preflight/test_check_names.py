@@ -32,7 +32,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.vocabul
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 NAMES = {*CHECKS, *RULES}
-PREFLIGHT = ("command_line", "_survey_steps", "preflight", "cluster_plan", "credentials_plan")
+PREFLIGHT = ("_command_line", "_survey_steps", "_preflight", "_cluster_plan", "_credentials_plan")
 # The errors of these modules can be skipped, so a default name would be the wrong one.
 CHECK_FILES = ("preflight/*", "lint/*", "*/checks", "images/build_contexts", "registry/proxies")
 SELF_NAMING = ("preflight/hosts", "preflight/node_ports", "preflight/servers")
@@ -74,7 +74,7 @@ def test_the_table_has_the_names_that_the_code_uses():
     assert set(CHECKS) <= literal
 
 
-@pytest.mark.parametrize("action", [*PREFLIGHT, "work_plan"])
+@pytest.mark.parametrize("action", [*PREFLIGHT, "_work_plan"])
 def test_every_preflight_rejection_has_a_check_name(action):
     tree = parsed(f"action/{action}.py")
     made = {

@@ -683,7 +683,7 @@ def test_preflight_rejects_a_python_older_than_3_9(python: str, refused: int) ->
 
 def test_host_info_loads_on_an_old_python_to_report_its_version() -> None:
     """What the refusal is made of comes from host_info, so that must load there."""
-    for name in ("modules/host_info", "module_utils/engine/host", "module_utils/engine/client"):
+    for name in ("modules/_host_info", "module_utils/engine/host", "module_utils/engine/client"):
         source = (PLUGINS / f"{name}.py").read_text("utf-8")
         ast.parse(source, feature_version=(3, 9))
         assert "from __future__ import annotations" in source

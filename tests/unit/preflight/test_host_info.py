@@ -6,7 +6,7 @@ from typing import Any, ClassVar
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.action.host_info import facts_of
+from ansible_collections.monsterstack.swarm.plugins.action._host_info import facts_of
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import engine_facts
 

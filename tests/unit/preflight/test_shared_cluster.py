@@ -170,7 +170,7 @@ def test_a_guests_deploy_records_its_stack_before_the_lock(tmp_path, monkeypatch
     grown = {"swarm": swarm_of(*nodes), "volumes": ["postgres_pgcluster"]}
     done = as_guest(tmp_path, monkeypatch, ["blog", "postgres"], *recordings.UPDATE, **grown)
     assert done.code == 0, done.output
-    assert done.order("_project_owners", "stack_lock")[0] == "_project_owners"
+    assert done.order("_project_owners", "_stack_lock")[0] == "_project_owners"
     assert done.of("_project_owners")[0]["args"]["wanted"] == {"shop": "b"}
 
 
@@ -184,4 +184,4 @@ def test_a_guests_deploy_records_its_stack_before_the_lock(tmp_path, monkeypatch
 def test_a_guest_is_rejected_before_any_change(tmp_path, monkeypatch, running, command):
     done = as_guest(tmp_path, monkeypatch, running, *command)
     assert (done.code, "[project-owner]" in done.output) == (2, True), done.output
-    assert [call["module"] for call in done.calls] == [f"{OURS}.host_info"]
+    assert [call["module"] for call in done.calls] == [f"{OURS}._host_info"]

@@ -13,7 +13,7 @@ from urllib.parse import parse_qsl, urlsplit
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.action.host_info import facts_of
+from ansible_collections.monsterstack.swarm.plugins.action._host_info import facts_of
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import envelope, lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import stack_requests
@@ -93,7 +93,7 @@ def test_one_call_returns_the_verdict_and_prints_no_environment(tmp_path):
     with serving(Manager()) as socket:
         options = {"services": "yes", "releases": "shop,blog", "docker_host": socket}
         tasks = [
-            {f"{OURS}.host_info": options, "register": "facts"},
+            {f"{OURS}._host_info": options, "register": "facts"},
             {"assert": {"that": [*expected, "'recording' not in facts"]}},
         ]
         done = Stage(tmp_path / "stage", {}).play(

@@ -26,7 +26,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.probe.files imp
     ProbeFolder,
     alive,
 )
-from ansible_collections.monsterstack.swarm.plugins.modules.availability_probe import read
+from ansible_collections.monsterstack.swarm.plugins.modules._availability_probe import read
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.probe.relay import Relay
 
 PROJECT = Path(__file__).resolve().parents[3]
@@ -97,7 +97,7 @@ class Bench:
 
     def task(self, state: str, **more: Any) -> dict[str, Any]:
         task = {"state": state, "probe": self.probe, **more}
-        return {"monsterstack.swarm.availability_probe": task, "register": state}
+        return {"monsterstack.swarm._availability_probe": task, "register": state}
 
     @property
     def report(self) -> dict[str, Any]:
@@ -421,7 +421,7 @@ def test_a_smoke_test_distinguishes_filtered_ports_from_failing_services(bench: 
             "checks": [check],
             "timeout": 1,
         }
-        task = {"monsterstack.swarm.http_smoke": asked | options, "register": f"smoked_{number}"}
+        task = {"monsterstack.swarm._http_smoke": asked | options, "register": f"smoked_{number}"}
         seen = {"ansible.builtin.debug": {"msg": "goes on, as the role does"}}
         blocks.append({"block": [task], "rescue": [seen]})
     results = ", ".join(f"smoked_{number}" for number in range(len(blocks)))

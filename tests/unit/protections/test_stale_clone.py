@@ -98,7 +98,7 @@ def test_the_checks_name_lets_a_stale_clone_release_its_commit(tmp_path, monkeyp
     commit = Checkout(tmp_path).commit({}, BEFORE)
     done = deploy(tmp_path, monkeypatch, "-e", "skip_checks=stale-clone")
     assert done.code == 0, done.output
-    (recorded,) = (c for c in done.of("stack_release") if c["args"].get("state") == "recorded")
+    (recorded,) = (c for c in done.of("_stack_release") if c["args"].get("state") == "recorded")
     assert recorded["args"]["commit"] == commit
 
 

@@ -169,22 +169,22 @@ class Server:
         documents = {name: document(volumes.get(name, {})) for name in ("shop", "staging", "edge")}
         plans = [({"stack": name}, {**PLAN, "compose": text}) for name, text in documents.items()]
         answers = {
-            "preflight": [({}, {"findings": [], "services": {}})],
-            "cluster_plan": [({}, cluster)],
-            "work_plan": [({}, {"work": {}})],
-            "credentials_plan": [({}, {"folder": str(self.folder), "kept": {}})],
-            "stack_lock": [({}, {"others_worked": False, "secrets": [], "versions": {}})],
-            "image_info": [({}, {"images": [image]})],
-            "stack_lint": [({}, {"errors": [], "findings": [], "room": [], "summary": "ok"})],
+            "_preflight": [({}, {"findings": [], "services": {}})],
+            "_cluster_plan": [({}, cluster)],
+            "_work_plan": [({}, {"work": {}})],
+            "_credentials_plan": [({}, {"folder": str(self.folder), "kept": {}})],
+            "_stack_lock": [({}, {"others_worked": False, "secrets": [], "versions": {}})],
+            "_image_info": [({}, {"images": [image]})],
+            "_stack_lint": [({}, {"errors": [], "findings": [], "room": [], "summary": "ok"})],
             "stack_verdict": [({}, CONVERGED)],
-            "stack_release": [
+            "_stack_release": [
                 *[({"state": "recorded"}, {"number": 1, "retired": []})] * 20,
                 *plans * 20,
                 ({"stack": "postgres"}, PLAN),
             ],
             "_pgcluster": [({}, {"status": {"database_names": []}})],
         }
-        for name in ("stack_secrets", "_text_files", "_volume_backup", "private_file"):
+        for name in ("_stack_secrets", "_text_files", "_volume_backup", "_private_file"):
             answers[name] = [({}, {})]
         answers = {f"{OURS}.{name}": rows for name, rows in answers.items()}
         for name in ("login", "stack", "swarm_service"):
@@ -194,7 +194,7 @@ class Server:
         modules = {name: text.replace(START, f"{setup}\n{START}") for name, text in sources.items()}
         stage = Stage(self.folder / "stage", answers, modules)
         stage._put(
-            stage.swarm / "plugins/action/host_info.py", HOST_INFO.format(folder=self.folder)
+            stage.swarm / "plugins/action/_host_info.py", HOST_INFO.format(folder=self.folder)
         )
         plays = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
         kept = [play for play in plays if play["name"] in PLAYS]

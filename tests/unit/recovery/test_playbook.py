@@ -56,7 +56,7 @@ def test_each_stack_gets_its_data_before_its_release_and_production_before_stagi
     assert set(steps(done)[:2]) == {"postgres", "edge"}
     later = [step for step in steps(done)[2:] if step != "edge"]
     assert later == ["shop-friday", "shop", "staging-friday", "staging", "loose-friday"]
-    assert len(done.of("cluster_plan")) == 3, "one for each further run"
+    assert len(done.of("_cluster_plan")) == 3, "one for each further run"
     assert (server.data("shop_data") / "snapshot").read_text() == "shop-friday"
     volumes = {volume["Name"] for volume in server.disk.get("/volumes")["Volumes"]}
     copy = "shop.container-data.loose-fr"

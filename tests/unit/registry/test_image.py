@@ -60,7 +60,7 @@ def test_only_a_new_tag_is_resolved(running, named, has_archive, image, resolves
 def test_a_new_registry_gets_its_digest_if_there_is_one(tmp_path, ref, image):
     deploy = "community.docker.docker_swarm_service"
     answers = {
-        f"{OURS}.image_info": [({}, {"images": [{"ref": ref}]})],
+        f"{OURS}._image_info": [({}, {"images": [{"ref": ref}]})],
         f"{deploy}_info": [({}, {"exists": False, "service": None})],
         deploy: [({}, {})],
     }

@@ -27,7 +27,7 @@ LOGIN = {
 
 # The role's own task for the lock; before it the plan by which the survey of site.yml takes it.
 LOCK_TASKS = [
-    {f"{OURS}.work_plan": {"roles": ["registry"]}, "register": "survey_work"},
+    {f"{OURS}._work_plan": {"roles": ["registry"]}, "register": "survey_work"},
     {"ansible.builtin.debug": {"msg": "planned={{ survey_work.lock }}"}},
     {"ansible.builtin.import_role": {"name": f"{OURS}.registry", "tasks_from": "lock.yml"}},
 ]
@@ -75,7 +75,7 @@ def locks(tmp_path: Path, secrets: str, facts: dict[str, Any], **inputs: Any) ->
 
 # The notes of this login: all services have it; all but `web`.
 NOTE = "({'login': (__registry_login_parts + %s) | to_json | hash('sha256')}"
-NOTE += " | monsterstack.swarm.secret_names('registry', registry_secret_key)).values() | list"
+NOTE += " | monsterstack.swarm._secret_names('registry', registry_secret_key)).values() | list"
 WHOLE, WAITED = ("{{ " + NOTE % waits + " }}" for waits in ("[]", "['web']"))
 
 
@@ -178,11 +178,11 @@ def surveyed(tmp_path: Path, answers: Answers, *options: str, **variables: Any) 
         for name in ("site.yml", "preflight.yml", "in_turn.yml")
     )
     usual: Answers = {
-        f"{OURS}.host_info": [({}, INFO)],
-        f"{OURS}.preflight": [({}, {})],
-        f"{OURS}.cluster_plan": [({}, PLAN)],
-        f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
-        f"{OURS}.stack_lock": [({}, {})],
+        f"{OURS}._host_info": [({}, INFO)],
+        f"{OURS}._preflight": [({}, {})],
+        f"{OURS}._cluster_plan": [({}, PLAN)],
+        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        f"{OURS}._stack_lock": [({}, {})],
     }
     plays = [{**play, "vars": site[0]["vars"]} for play in survey[-2:]]
     return Stage(tmp_path, {**usual, **answers}).play(
@@ -212,15 +212,15 @@ def test_facts_are_gathered_again_if_another_run_held_the_lock(
     """The other run has done the work meanwhile, so no node is drained for it."""
     nothing: dict[str, Any] = {"work": {}, "turns": [], "lock": False}
     answers: Answers = {
-        f"{OURS}.stack_lock": [({}, locked)],
-        f"{OURS}.work_plan": [({}, REASONS[reason]), ({}, nothing)],
+        f"{OURS}._stack_lock": [({}, locked)],
+        f"{OURS}._work_plan": [({}, REASONS[reason]), ({}, nothing)],
     }
     done = surveyed(tmp_path, answers)
     assert done.code == 0, done.output
-    look = ["host_info", "host_info", "cluster_plan", "work_plan"]
-    assert done.order(*look, "stack_lock") == [*look, "stack_lock", *([] if counts else look)]
+    look = ["_host_info", "_host_info", "_cluster_plan", "_work_plan"]
+    assert done.order(*look, "_stack_lock") == [*look, "_stack_lock", *([] if counts else look)]
     # site.yml labels nodes and unlocks managers: the plan is made for that.
-    assert all(call["args"]["labels"] is True for call in done.of("cluster_plan"))
+    assert all(call["args"]["labels"] is True for call in done.of("_cluster_plan"))
     turns = "m1+w1" if counts and reason == "engines" else "none"
     assert f"turns: {turns}." in done.output, done.output
 
@@ -241,22 +241,22 @@ def test_an_engine_that_fails_after_the_lock_excludes_only_its_host(
     tmp_path: Path, reason: str
 ) -> None:
     answers: Answers = {
-        f"{OURS}.stack_lock": [({}, {"others_worked": True})],
-        f"{OURS}.host_info": [({}, INFO), ({}, INFO), ({}, INFO), ({}, SILENT)],
-        f"{OURS}.work_plan": [({}, REASONS[reason])],
+        f"{OURS}._stack_lock": [({}, {"others_worked": True})],
+        f"{OURS}._host_info": [({}, INFO), ({}, INFO), ({}, INFO), ({}, SILENT)],
+        f"{OURS}._work_plan": [({}, REASONS[reason])],
     }
     done = surveyed(tmp_path, answers)
     assert "w1 is left out: its engine has failed. Mend it." in done.output, done.output
     assert done.code == 2
-    assert [call["host"] for call in done.of("cluster_plan")] == ["m1", "m1"], done.output
+    assert [call["host"] for call in done.of("_cluster_plan")] == ["m1", "m1"], done.output
     assert f"turns: {'m1' if reason == 'engines' else 'none'}." in done.output, done.output
 
 
 @pytest.mark.parametrize("reason", REASONS)
 def test_the_run_stops_if_the_cluster_lock_cannot_be_taken(tmp_path: Path, reason: str) -> None:
     answers: Answers = {
-        f"{OURS}.stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
-        f"{OURS}.work_plan": [({}, REASONS[reason])],
+        f"{OURS}._stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
+        f"{OURS}._work_plan": [({}, REASONS[reason])],
     }
     done = surveyed(tmp_path, answers)
     assert "the cluster is locked by ann" in done.output, done.output
@@ -270,10 +270,10 @@ def test_a_lock_failure_stops_the_run_even_with_an_unreachable_host(
     """Else the hosts that stand for several stacks would go on and release them."""
     first = {**INFO, "swarm": {**INFO["swarm"], "state": state}}
     answers: Answers = {
-        f"{OURS}.host_info": [({}, first), ({}, {"unreachable": True, "msg": "off"}), ({}, INFO)],
-        f"{OURS}.swarm_unlock": [({}, {"state": "active", "gossip": True})],
-        f"{OURS}.stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
-        f"{OURS}.work_plan": [({}, REASONS["the registry"])],
+        f"{OURS}._host_info": [({}, first), ({}, {"unreachable": True, "msg": "off"}), ({}, INFO)],
+        f"{OURS}._swarm_unlock": [({}, {"state": "active", "gossip": True})],
+        f"{OURS}._stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
+        f"{OURS}._work_plan": [({}, REASONS["the registry"])],
     }
     done = surveyed(tmp_path, answers, swarm_unlock_key="SWMKEY-1-not-a-real-one")
     assert "the cluster is locked by ann" in done.output, done.output
@@ -286,12 +286,12 @@ def test_a_locked_manager_is_unlocked_whichever_tags_are_selected(
 ) -> None:
     locked = {**INFO, "swarm": {"control_available": False, "state": "locked"}}
     answers: Answers = {
-        f"{OURS}.host_info": [({}, locked), ({}, INFO)],
-        f"{OURS}.swarm_unlock": [({}, {"changed": True, "state": "active", "gossip": True})],
-        f"{OURS}.work_plan": [({}, REASONS["the registry"])],
+        f"{OURS}._host_info": [({}, locked), ({}, INFO)],
+        f"{OURS}._swarm_unlock": [({}, {"changed": True, "state": "active", "gossip": True})],
+        f"{OURS}._work_plan": [({}, REASONS["the registry"])],
     }
     done = surveyed(tmp_path, answers, *options, swarm_unlock_key="SWMKEY-1-not-a-real-one")
     assert done.code == 0, done.output
     of_m1 = [call["module"].rpartition(".")[2] for call in done.calls if call["host"] == "m1"]
-    assert of_m1[:3] == ["host_info", "swarm_unlock", "host_info"]
-    assert len(done.of("cluster_plan")) == len(done.of("stack_lock")) == 1, done.output
+    assert of_m1[:3] == ["_host_info", "_swarm_unlock", "_host_info"]
+    assert len(done.of("_cluster_plan")) == len(done.of("_stack_lock")) == 1, done.output

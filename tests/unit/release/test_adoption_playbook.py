@@ -178,10 +178,10 @@ def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
     free: dict[str, Any] = {"others": [], "current": None, "secrets": [], "versions": {}}
     good = {"verdict": "converged", "services": {}, "report": [], "timeline": [], "ill_before": []}
     answers: Answers = {
-        f"{OURS}.stack_lock": [({}, free)],
+        f"{OURS}._stack_lock": [({}, free)],
         f"{OURS}.stack_verdict": [({}, good)],
-        f"{OURS}.stack_secrets": [({}, {})],
-        f"{OURS}.stack_lint": [({}, {"errors": [], "room": []})],
+        f"{OURS}._stack_secrets": [({}, {})],
+        f"{OURS}._stack_lint": [({}, {"errors": [], "room": []})],
         "community.docker.docker_stack": [({}, {})],
     }
     given = ["stack=legacy", f"stacks_dir={tmp_path}/stacks", *words]
@@ -215,7 +215,7 @@ def test_adoption_changes_no_service_and_the_next_run_is_a_no_op(
     assert "web keeps its 5 replicas until the file has another number than 2." in done.output
     # The release and the compose file on the manager; nothing by the next run.
     assert len(re.findall("^changed: ", done.output, re.MULTILINE)) == 2, done.output
-    assert not done.order("docker_stack", "stack_secrets")
+    assert not done.order("docker_stack", "_stack_secrets")
     taken = record(swarm)
     assert taken["images"]["web"] == f"python:3.13-slim@{DIGEST}"
     assert set(taken["adopted"].values()) == {"legacy_token", "legacy_page"}

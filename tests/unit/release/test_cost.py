@@ -55,15 +55,15 @@ engine = test_modules.engine
 DOCKER = shutil.which("docker")
 # Before raising a limit, move the decision into the module's action plugin.
 KILOBYTES = {
-    "host_info": 190,  # 40 are the scan of containers, which must run on the node
-    "stack_lock": 48,
-    "image_info": 34,
+    "_host_info": 190,  # 40 are the scan of containers, which must run on the node
+    "_stack_lock": 48,
+    "_image_info": 34,
     # This and the next request the routes, which only a manager reaches. This one scans again too.
     "_release_plan": 192,
     "stack_verdict": 268,  # 8 look for debug pages, whose text must not leave the manager
     "_release_finish": 188,  # it migrates old records before it adds one
     "_registry_expire": 66,
-    "stack_absent": 104,
+    "_stack_absent": 104,
 }
 
 
@@ -92,11 +92,11 @@ def test_the_recorded_release_calls_each_module_once():
     recording = json.loads((PROJECT / "tests/unit/recorded_releases/good.json").read_text())
     names = (key.rpartition(".")[2] for call in recording["calls"] for key in call if "." in key)
     # These are parts of _release_plan and _release_finish, whose calls test_release_modules counts.
-    merged = {"stack_release", "stack_lint", "stack_secrets", "docker_swarm_service"}
-    on_the_controller = {"availability_probe", "http_smoke"}
+    merged = {"_stack_release", "_stack_lint", "_stack_secrets", "docker_swarm_service"}
+    on_the_controller = {"_availability_probe", "_http_smoke"}
     calls = Counter(name for name in names if name not in merged | on_the_controller)
     # The task that unlocks makes no call after a good release.
-    assert calls == {"stack_lock": 2, "image_info": 1, "docker_stack": 1, "stack_verdict": 1}
+    assert calls == {"_stack_lock": 2, "_image_info": 1, "docker_stack": 1, "stack_verdict": 1}
 
 
 class Link:

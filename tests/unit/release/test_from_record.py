@@ -29,16 +29,16 @@ def play(tmp_path, playbook, files):
         (shop / name).write_text(text)
     plan = {**PLAN, "plan": {"web": {"action": "changed"}}, "registries": []}
     answers = {
-        f"{OURS}.host_info": [({}, info("m1", files={}))],
-        f"{OURS}.cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
-        f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
-        f"{OURS}.stack_lock": [({}, RUNNING)],
-        f"{OURS}.stack_state": [({}, {})],
-        f"{OURS}.stack_lint": [({}, {"errors": [], "findings": [], "room": []})],
+        f"{OURS}._host_info": [({}, info("m1", files={}))],
+        f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
+        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        f"{OURS}._stack_lock": [({}, RUNNING)],
+        f"{OURS}._stack_state": [({}, {})],
+        f"{OURS}._stack_lint": [({}, {"errors": [], "findings": [], "room": []})],
         f"{OURS}.stack_verdict": [({}, {**GOOD, "services": {}})],
-        f"{OURS}.stack_secrets": [({}, {})],
-        f"{OURS}.private_file": [({}, {})],
-        f"{OURS}.stack_release": [
+        f"{OURS}._stack_secrets": [({}, {})],
+        f"{OURS}._private_file": [({}, {})],
+        f"{OURS}._stack_release": [
             ({"state": "recorded"}, {"number": 3, "retired": []}),
             ({"release": 1}, LAST),
             ({}, plan),
@@ -62,7 +62,7 @@ def test_a_rollback_keeps_the_recorded_secrets_and_scale(tmp_path):
     done = play(tmp_path, "rollback.yml", files)
     assert done.code == 0, done.output
     assert done.output.count("uses the cluster's record") == 1, done.output
-    read, *_others, recorded = (call["args"] for call in done.of("stack_release"))
+    read, *_others, recorded = (call["args"] for call in done.of("_stack_release"))
     assert (read["release"], read["secret_names"]) == (1, {"api_token": TOKEN})
     assert (recorded["secrets"], recorded["scale"]) == ([TOKEN], SCALE)
     assert len(done.of("docker_stack")) == 1
@@ -73,7 +73,7 @@ def test_a_stack_with_a_broken_template_can_be_stopped(tmp_path):
     done = play(tmp_path, "stop.yml", files)
     assert done.code == 0, done.output
     assert done.output.count("uses the cluster's record") == 1, done.output
-    assert [call["args"]["state"] for call in done.of("stack_state")] == ["stopped"]
+    assert [call["args"]["state"] for call in done.of("_stack_state")] == ["stopped"]
 
 
 def test_an_adopted_secret_keeps_its_name_and_a_removed_one_is_left_out():

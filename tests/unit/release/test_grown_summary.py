@@ -39,12 +39,12 @@ def test_the_summary_shows_the_tasks_on_new_nodes(tmp_path, monkeypatch):
         tmp_path / "first", recordings.AS_SITE, files=files, compared=recordings.UNCHANGED
     )
     standing = {**recordings.UNCHANGED, "stands": True, "services": ["web"], "seconds_needed": 1}
-    standing["given_sha256"] = given_sha256(first.of("stack_release")[0]["args"]["compose_text"])
+    standing["given_sha256"] = given_sha256(first.of("_stack_release")[0]["args"]["compose_text"])
     monkeypatch.setitem(recordings.RUNNING, "standing", standing)
 
     def grown_stage(folder, answers):
-        ((_any, facts),) = answers[f"{OURS}.host_info"]
-        answers[f"{OURS}.host_info"] = [({}, facts), ({}, {"releases": {"shop": {}}})]
+        ((_any, facts),) = answers[f"{OURS}._host_info"]
+        answers[f"{OURS}._host_info"] = [({}, facts), ({}, {"releases": {"shop": {}}})]
         answers[f"{OURS}.stack_verdict"].insert(0, ({"fail": False}, {"services": {"web": GROWN}}))
         return Stage(folder, answers)
 

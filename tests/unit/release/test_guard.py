@@ -44,7 +44,7 @@ RUNS: dict[str, tuple[str, dict[str, Any], list[str], str]] = {
 def done_by(call: dict[str, Any]) -> str:
     """A call in a word or two."""
     args, module = call["args"], call["module"].rpartition(".")[2]
-    kinds = {"stack_lock": args.get("scope", "stack"), "availability_probe": "probe"}
+    kinds = {"_stack_lock": args.get("scope", "stack"), "_availability_probe": "probe"}
     return f"{kinds[module]} {args['state']}" if module in kinds else str(args["state"])
 
 
@@ -53,20 +53,20 @@ def test_locks_are_released_and_the_probe_is_stopped_even_after_a_failure(
     tmp_path: Path, fails: str, inputs: dict[str, Any], order: list[str], told: str
 ) -> None:
     answers: Answers = {
-        f"{OURS}.stack_lock": [
+        f"{OURS}._stack_lock": [
             ({"scope": "cluster", "state": "taken"}, FAILS if fails == "cluster taken" else {}),
             ({"stack": "shop", "state": "taken"}, FAILS if fails == "stack taken" else {}),
             ({"state": "released"}, {}),
         ],
-        f"{OURS}.availability_probe": [({"state": "started"}, {"pid": 7}), ({}, REPORT)],
+        f"{OURS}._availability_probe": [({"state": "started"}, {"pid": 7}), ({}, REPORT)],
         # Stands for any work.
-        f"{OURS}.node_drain": [
+        f"{OURS}._node_drain": [
             ({"state": part}, FAILS if fails == part else {}) for part in ("before", "work")
         ],
     }
     files = {part: tmp_path / f"{part}.json" for part in ("before", "work")}
     for part, file in files.items():
-        file.write_text(json.dumps([{"name": part, f"{OURS}.node_drain": {"state": part}}]))
+        file.write_text(json.dumps([{"name": part, f"{OURS}._node_drain": {"state": part}}]))
     role = {
         "role": f"{OURS}.guard",
         "guard_cluster": True,
@@ -118,7 +118,7 @@ def test_a_misspelt_key_in_guard_work_is_rejected(tmp_path: Path) -> None:
     """With a misspelt `tasks_from`, Ansible would run the role's main.yml, which is a release."""
     work = {"name": f"{OURS}.stack", "task_from": "start.yml"}
     role = {"role": f"{OURS}.guard", "guard_work": work, "guard_stack": "shop"}
-    done = Stage(tmp_path, {f"{OURS}.stack_lock": [({}, {})]}).play(
+    done = Stage(tmp_path, {f"{OURS}._stack_lock": [({}, {})]}).play(
         [{"hosts": "managers", "gather_facts": False, "roles": [role]}]
     )
     assert done.code == 2, done.output
@@ -145,7 +145,7 @@ def test_guard_work_accepts_a_role_name(tmp_path: Path) -> None:
         "stack_name": "{{ item }}",
     }
     task = {"ansible.builtin.include_role": GUARD, "vars": given, "loop": ["shop", "blog"]}
-    answers: Answers = {f"{OURS}.{name}": [({}, {})] for name in ("stack_lock", "stack_state")}
+    answers: Answers = {f"{OURS}.{name}": [({}, {})] for name in ("_stack_lock", "_stack_state")}
     done = Stage(tmp_path, answers).play(
         [{"hosts": "managers", "gather_facts": False, "tasks": [task]}]
     )
@@ -161,7 +161,7 @@ def test_a_loop_over_stacks_locks_one_after_the_other(tmp_path: Path) -> None:
     """What the inventory calls guard_… is somebody else's."""
     given = {"guard_work": "nothing.yml", "guard_stack": "{{ item }}"}
     task = {"ansible.builtin.include_role": GUARD, "vars": given, "loop": ["shop", "blog"]}
-    done = Stage(tmp_path, {f"{OURS}.stack_lock": [({}, {})]}).play(
+    done = Stage(tmp_path, {f"{OURS}._stack_lock": [({}, {})]}).play(
         [{"hosts": "managers", "gather_facts": False, "tasks": [task]}], guard_dog="Rex"
     )
     assert done.code == 0, done.output

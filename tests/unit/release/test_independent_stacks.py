@@ -104,7 +104,7 @@ class ActionModule(ActionModule):
         calls = Path(os.environ["STAND_INS"], "calls")
         gates = {
             "edge": lambda: progress.status("stack blog"),
-            "shop": lambda: "http_smoke" in calls.read_text(),
+            "shop": lambda: "_http_smoke" in calls.read_text(),
         }
         assert wait_until(gates.get(task_vars["stack"], lambda: True), 90, 0.1)
         return super().run(tmp, task_vars)
@@ -124,13 +124,13 @@ ActionModule._from_here = note
 @pytest.mark.extended
 def test_a_stack_waits_for_the_edge_but_not_for_another_stacks_job(tmp_path, monkeypatch):
     def gated_stage(folder, answers):
-        compared = answers[f"{OURS}.stack_release"]
+        compared = answers[f"{OURS}._stack_release"]
         plan = compared.pop()[1]
         for name, steps in {"shop": [JOB], "blog": [], "edge": []}.items():
             compared.append(({"stack": name, "state": "read"}, {**plan, "steps": steps}))
-        stage = Stage(folder, {**answers, f"{OURS}.job_absent": [({}, {})]})
+        stage = Stage(folder, {**answers, f"{OURS}._job_absent": [({}, {})]})
         actions = stage.swarm / "plugins/action"
-        real = (PROJECT / "plugins/action/http_smoke.py").read_text()
+        real = (PROJECT / "plugins/action/_http_smoke.py").read_text()
         stage._put(actions / "http_smoke.py", real + SMOKE)
         stage._put(actions / "stack_verdict.py", (actions / "stack_verdict.py").read_text() + GATES)
         return stage
@@ -153,7 +153,7 @@ def test_a_stack_waits_for_the_edge_but_not_for_another_stacks_job(tmp_path, mon
     shop = files("web", "migrate", before=["migrate"])
     done = recordings.release(tmp_path, plays, files=shop, stacks=["shop", "blog", "edge"])
     assert done.code == 0, done.output
-    checks = [one for one in done.calls if one["module"].endswith(("_verdict", "http_smoke"))]
+    checks = [one for one in done.calls if one["module"].endswith(("_verdict", "_http_smoke"))]
     order = [call["host"].removeprefix("stack ") for call in checks]
     assert order == ["blog", "edge", "blog", "shop", "shop"], done.output
 

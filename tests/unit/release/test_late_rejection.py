@@ -10,7 +10,7 @@ def test_a_rejection_after_the_inspection_is_the_only_error(tmp_path):
     question = {"node": "one", "volumes": [], "paths": ["/srv/nowhere"], "writes": []}
     answers = {
         f"{OURS}._volume_probe": [({}, {})],
-        f"{OURS}.stack_lint": [({}, {"errors": [REJECTION], "findings": [], "room": []})],
+        f"{OURS}._stack_lint": [({}, {"errors": [REJECTION], "findings": [], "room": []})],
     }
     done = released(
         tmp_path,

@@ -52,7 +52,7 @@ def test_a_first_release_with_a_volume_is_inspected_staged_and_recorded(tmp_path
         stack_host_info={"ssh": {"ports": [22]}},
         stack_running="{{ before }}",
     )
-    play["tasks"].insert(0, {f"{OURS}.stack_release": {"stack": "shop"}, "register": "before"})
+    play["tasks"].insert(0, {f"{OURS}._stack_release": {"stack": "shop"}, "register": "before"})
     play["module_defaults"] = {f"group/{OURS}.engine": {"docker_host": f"unix://{tmp_path}/s"}}
     answers = {
         f"{OURS}._stack_data": [({}, {})],
@@ -94,7 +94,7 @@ def test_a_release_makes_few_calls_and_prints_nothing_of_other_stacks(tmp_path, 
         stack_running="{{ before }}",
         stack_locked=True,
     )
-    lock = {f"{OURS}.stack_lock": {"stack": "shop", "state": "taken"}, "register": "before"}
+    lock = {f"{OURS}._stack_lock": {"stack": "shop", "state": "taken"}, "register": "before"}
     # In check mode the lock is not taken, so no process stays behind to renew it.
     play["tasks"].insert(0, {**lock, "check_mode": True, "failed_when": "before.releases != []"})
     play["module_defaults"] = {f"group/{OURS}.engine": {"docker_host": f"unix://{tmp_path}/s"}}
@@ -102,7 +102,7 @@ def test_a_release_makes_few_calls_and_prints_nothing_of_other_stacks(tmp_path, 
     done = Stage(tmp_path / "stage", answers).play([play], "-vvv")
     assert done.code == 0, done.output
     # image_info resolves the relay's image, because the edge does not run yet.
-    calls = ["stack_lock", "_release_plan", "image_info", "_release_plan", "_release_finish"]
+    calls = ["_stack_lock", "_release_plan", "_image_info", "_release_plan", "_release_finish"]
     assert re.findall(r"Using module file \S+/(\w+)\.py", done.output) == calls
     assert record(engine)["compose"]["services"][relay.RELAY]["image"].endswith(DIGEST)
     assert not re.search("neighbourly|TaskTemplate|sealed:", done.output)

@@ -13,7 +13,7 @@ WORK = {"services": ["web"], "ports": {}, "networks": [], "harmless": False}
 def test_a_service_is_not_recreated_without_the_recreate_option(tmp_path):
     done = released(tmp_path, plan={"obstacles": WORK, "rejections": ["web must be recreated"]})
     assert done.code == 2, done.output
-    assert done.order("_stack_obstacles", "stack_secrets", "docker_stack") == []
+    assert done.order("_stack_obstacles", "_stack_secrets", "docker_stack") == []
 
 
 def test_a_rejected_release_is_rolled_back_and_prints_no_secret(tmp_path):
@@ -22,7 +22,7 @@ def test_a_rejected_release_is_rolled_back_and_prints_no_secret(tmp_path):
     error = {"failed": True, "rc": 1, "stderr": 'cannot use "SALT=s3cret-s3cret"'}
     bad = {**BAD, "ended": [{"service": "web", "container": "4c00", "node": "far"}]}
     answers = {
-        f"{OURS}.stack_release": [
+        f"{OURS}._stack_release": [
             ({"state": "recorded"}, {"number": 2}),
             ({"release": 1, "recreate": ["web"]}, {**LAST, "obstacles": WORK}),
             ({"recreate": ["web"]}, {**PLAN, "compose": compose, "obstacles": WORK}),
@@ -64,8 +64,8 @@ def test_a_retried_deploy_removes_old_jobs_and_tests_only_nodes_with_the_port(tm
     )
     assert done.code == 0, done.output
     assert "changed: [m1]" in done.output.split("Deploy the stack]")[1].split("TASK")[0]
-    assert done.of("http_smoke")[0]["args"]["addresses"] == ["192.0.2.2"]
-    assert done.order("job_absent", "docker_swarm_service")[0] == "job_absent"
+    assert done.of("_http_smoke")[0]["args"]["addresses"] == ["192.0.2.2"]
+    assert done.order("_job_absent", "docker_swarm_service")[0] == "_job_absent"
 
 
 def test_a_node_that_ssh_does_not_reach_fails_the_inspection(tmp_path):
@@ -100,6 +100,6 @@ def test_all_follow_ups_run_in_order_and_the_release_is_recorded_once(tmp_path):
     }
     done = released(tmp_path, answers, plan=plan)
     assert done.code == 0, done.output
-    order = ["_stack_spread", "docker_stack", "stack_release", "job_absent", "stack_secrets"]
-    assert done.order(*order) == ["stack_release", "docker_stack", *order]
+    order = ["_stack_spread", "docker_stack", "_stack_release", "_job_absent", "_stack_secrets"]
+    assert done.order(*order) == ["_stack_release", "docker_stack", *order]
     assert [release["number"] for release in written(tmp_path)] == [2]

@@ -15,7 +15,7 @@ from tests.unit.stand_ins import OURS, Stage, role
 def test_the_smoke_test_leaves_out_a_node_that_swarm_reports_as_down(tmp_path):
     swarm = {"nodes": [node("m1", "manager"), node("w1", status="down")]}
     answers = {
-        f"{OURS}.http_smoke": [({}, smoked([("a1", None), ("a2", SILENT)]))],
+        f"{OURS}._http_smoke": [({}, smoked([("a1", None), ("a2", SILENT)]))],
         f"{OURS}._release_finish": [({}, {})],
     }
     plan = {
@@ -24,7 +24,7 @@ def test_the_smoke_test_leaves_out_a_node_that_swarm_reports_as_down(tmp_path):
     }
     (play,) = role("stack", "smoke.yml", stack_smoke={"checks": []})
     play["tasks"].append({f"{OURS}._release_finish": {"smoked": "{{ __stack_smoked }}"}})
-    stage = Stage(tmp_path, answers, {"swarm_info": MODULE.format(json.dumps(swarm))})
+    stage = Stage(tmp_path, answers, {"_swarm_info": MODULE.format(json.dumps(swarm))})
     done = stage.play([play], stack_plan=plan, stack_result={})
     assert done.code == 0, done.output
     assert "failed" not in done.of("_release_finish")[0]["args"]["smoked"]

@@ -65,24 +65,24 @@ def release(tmp_path, playbook, *options, files=None, compared=(), verdicts=(), 
     image = {"name": "web", "tag": "2", "exists": True, "digest": NEW, "ref": f"web:2@{NEW}"}
     report = {"requests": 90, "failed": 0, "longest_gap": 0.1, "duration": 4.5}
     answers = {
-        f"{OURS}.host_info": [({}, facts)],
-        f"{OURS}.cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
-        f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
-        f"{OURS}.stack_lock": [({}, RUNNING)],
-        f"{OURS}.image_info": [({}, {"images": [image]})],
-        f"{OURS}.stack_lint": [({}, {"errors": [], "findings": [], "room": [], "summary": "ok"})],
+        f"{OURS}._host_info": [({}, facts)],
+        f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
+        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        f"{OURS}._stack_lock": [({}, RUNNING)],
+        f"{OURS}._image_info": [({}, {"images": [image]})],
+        f"{OURS}._stack_lint": [({}, {"errors": [], "findings": [], "room": [], "summary": "ok"})],
         f"{OURS}.stack_verdict": [({}, verdict) for verdict in (*verdicts, CONVERGED)],
-        f"{OURS}.stack_release": [
+        f"{OURS}._stack_release": [
             ({"state": "recorded"}, {"number": 2, "retired": []}),
             ({"release": 1}, LAST),
             ({}, {**PLAN, "registries": ["docker.io"], **dict(compared)}),
         ],
-        f"{OURS}.availability_probe": [
+        f"{OURS}._availability_probe": [
             ({"state": "started"}, {"pid": 0}),
             ({"state": "watched"}, {"verdict": "good", "why": "seen"}),
             ({"state": "stopped"}, {"report": report}),
         ],
-        **{f"{OURS}.{name}": [({}, {})] for name in ("stack_secrets", "http_smoke")},
+        **{f"{OURS}.{name}": [({}, {})] for name in ("_stack_secrets", "_http_smoke")},
         **{f"community.docker.docker_{n}": [({}, {})] for n in ("login", "stack", "swarm_service")},
     }
     host = {"ansible_host": "127.0.0.1", "secret_key": "k" * 64, "stack_who": "ann", **inventory}
@@ -128,7 +128,7 @@ def test_a_release_matches_its_recording(tmp_path, name):
     assert done.code == (2 if name == "rolled-back" else 0), done.output
     (file,) = tmp_path.glob("stage/artifacts/*/result.json")
     result = {**json.loads(file.read_text()), "started": None, "seconds": None}
-    preflight = ("host_info", "cluster_plan", "credentials_plan")
+    preflight = ("_host_info", "_cluster_plan", "_credentials_plan")
     calls = [
         {call["module"]: call["args"], **call["seen"]}
         for call in done.calls
@@ -175,7 +175,7 @@ INPUTS = [
     "recreate",
     "force",
     "lint_remarks",
-    "image_info",
+    "_image_info",
     "lint_rules",
     "registries",
     "smoke",
@@ -203,7 +203,7 @@ def test_no_variable_overrides_the_resolved_configuration(tmp_path):
     inventory = {"stack_before": ["web"], "stack_who": "ann for {{ stack_images | first }}"}
     done = release(tmp_path, playbook, "-e", extra, files=files, **inventory)
     assert done.code == 0, done.output
-    compared, recorded = (call["args"] for call in done.of("stack_release"))
+    compared, recorded = (call["args"] for call in done.of("_stack_release"))
     assert (compared["serial"], compared["recreate"], compared["jobs"]) == (0, [], [])
     assert recorded["who"] == "ann for web"
     assert done.of("stack_verdict")[0]["args"]["timeout"] == 77
@@ -229,9 +229,12 @@ def test_the_lint_plans_with_images_that_have_no_digest_yet(tmp_path):
     del files["definition.yml"]
     done = release(tmp_path, "lint.yml", "-e", f"render={rendered}", files=files)
     assert done.code == 0, done.output
-    _running, compared = done.of("stack_release")
+    _running, compared = done.of("_stack_release")
     services = yaml.safe_load(compared["args"]["compose_text"])["services"]
     assert services["api"]["image"] == "registry.swarm.internal:5443/shop/api:1"
-    assert done.order("image_info", "stack_lint", "docker_stack") == ["image_info", "stack_lint"]
-    assert [image["tag"] for image in done.of("stack_lint")[0]["args"]["images"]] == ["2"]
+    assert done.order("_image_info", "_stack_lint", "docker_stack") == [
+        "_image_info",
+        "_stack_lint",
+    ]
+    assert [image["tag"] for image in done.of("_stack_lint")[0]["args"]["images"]] == ["2"]
     assert rendered.read_text().endswith(f"\n{PLAN['text']}")  # after the header

@@ -47,9 +47,9 @@ SERVICE = dict.fromkeys(
     ("verdict", "running", "desired", "image", "seconds", "message", "last_error")
 )
 SMOKE = {"addresses": ["192.0.2.1"], "port": 80, "checks": [{"path": "/"}]}
-WORK = ("docker_stack", "stack_verdict", "http_smoke", "stack_release")
+WORK = ("docker_stack", "stack_verdict", "_http_smoke", "_stack_release")
 # Where the first good release is put back: it is read, handed over and judged.
-PUT_BACK = ["stack_release", "docker_stack", "stack_verdict"]
+PUT_BACK = ["_stack_release", "docker_stack", "stack_verdict"]
 
 
 def released(tmp_path: Path, answers: Answers | None = None, **given: Any) -> Played:
@@ -58,17 +58,17 @@ def released(tmp_path: Path, answers: Answers | None = None, **given: Any) -> Pl
     plan = {**PLAN, **given.pop("plan", {})}
     hosts = given.pop("hosts", None)
     usual: Answers = {
-        "monsterstack.swarm.stack_release": [
+        "monsterstack.swarm._stack_release": [
             ({"state": "recorded"}, {"number": 2}),
             ({"release": 1}, LAST),
             ({}, plan),
         ],
-        "monsterstack.swarm.stack_lint": [({}, {"errors": [], "findings": [], "room": []})],
+        "monsterstack.swarm._stack_lint": [({}, {"errors": [], "findings": [], "room": []})],
         "monsterstack.swarm.stack_verdict": [({}, GOOD)],
-        "monsterstack.swarm.stack_secrets": [({}, {})],
-        "monsterstack.swarm.http_smoke": [({}, {"results": []})],
-        "monsterstack.swarm.availability_probe": [({}, {"verdict": "good", "why": "seen"})],
-        "monsterstack.swarm.job_absent": [({}, {"lines": []})],
+        "monsterstack.swarm._stack_secrets": [({}, {})],
+        "monsterstack.swarm._http_smoke": [({}, {"results": []})],
+        "monsterstack.swarm._availability_probe": [({}, {"verdict": "good", "why": "seen"})],
+        "monsterstack.swarm._job_absent": [({}, {"lines": []})],
         "community.docker.docker_stack": [({}, {})],
         "community.docker.docker_swarm_service": [({"state": "absent"}, {})],
     }
@@ -100,14 +100,14 @@ def written(tmp_path: Path) -> list[dict[str, Any]]:
 
 def recorded(done: Played) -> list[str]:
     """The verdicts that were written down."""
-    return [c["args"]["verdict"] for c in done.of("stack_release") if "verdict" in c["args"]]
+    return [c["args"]["verdict"] for c in done.of("_stack_release") if "verdict" in c["args"]]
 
 
 def test_a_good_release_is_recorded_before_old_services_are_removed(tmp_path: Path) -> None:
     done = released(tmp_path)
     assert done.code == 0, done.output
     # A visitor's answer comes before the record; what the release takes out goes at the end.
-    expected = ["stack_release", "docker_stack", "stack_verdict", "http_smoke", "stack_release"]
+    expected = ["_stack_release", "docker_stack", "stack_verdict", "_http_smoke", "_stack_release"]
     assert done.order(*WORK, "docker_swarm_service") == [*expected, "docker_swarm_service"]
     (gone,) = done.of("docker_swarm_service")
     assert (gone["args"]["name"], gone["args"]["state"]) == ("shop_old", "absent")
@@ -148,7 +148,7 @@ def test_an_unchanged_stack_is_evaluated_without_a_module_call(tmp_path: Path) -
     running = {"current": {"number": 1, "tag": "1"}, "secrets": [], "standing": standing}
     done = released(tmp_path, file="judge.yml", stack_running=running, stack_smoke={})
     assert done.code == 0, done.output
-    assert not done.of("stack_release")
+    assert not done.of("_stack_release")
     assert [(one["number"], one["verdict"]) for one in written(tmp_path)] == [(1, "converged")]
     assert "skipped=0" in done.output
 
@@ -164,7 +164,7 @@ STEP = {
 }
 JOB = {**STEP, "services": ["migrate"], "job": True, "seconds": 3600, "text": "{migrate}"}
 LOG = ["migrate: converged, 1/1", "    migrate | 3 tables made"]
-HANDED = ("job_absent", "docker_swarm_service", "docker_stack", "stack_verdict", "stack_release")
+HANDED = ("_job_absent", "docker_swarm_service", "docker_stack", "stack_verdict", "_stack_release")
 
 
 @pytest.mark.parametrize("failing", ["", "migrate"])
@@ -183,9 +183,9 @@ def test_services_are_updated_only_after_their_job_succeeds(tmp_path: Path, fail
     done = released(tmp_path, answers, plan=plan, stack_before=["migrate"])
     assert done.code == (2 if failing else 0), done.output
     removed, (handed, judged) = "docker_swarm_service", ("docker_stack", "stack_verdict")
-    leftover = ["job_absent"] if failing else []
-    before = ["stack_release", handed, judged, *leftover, handed, judged, removed]
-    after = [handed, judged, "stack_release", removed]
+    leftover = ["_job_absent"] if failing else []
+    before = ["_stack_release", handed, judged, *leftover, handed, judged, removed]
+    after = [handed, judged, "_stack_release", removed]
     assert done.order(*HANDED) == before + ([] if failing else after)
     texts = [call["seen"]["compose"][1] for call in done.of("docker_stack")]
     assert texts[:2] == ["{db}", "{migrate}"]
@@ -248,7 +248,7 @@ def test_redeploying_a_recorded_release_skips_its_jobs(tmp_path: Path) -> None:
     """They are no part of what is recorded, so its file has no such service."""
     done = released(tmp_path, stack_before=["migrate", "web"], stack_recorded=1)
     assert done.code == 0, done.output
-    assert done.of("stack_release")[1]["args"]["jobs"] == ["web"]
+    assert done.of("_stack_release")[1]["args"]["jobs"] == ["web"]
 
 
 BAD = {**GOOD, "verdict": "failed"}
@@ -321,7 +321,7 @@ def test_a_release_that_swarm_rejects_is_recorded_and_rolled_back(tmp_path: Path
     refusal = {"failed": True, "rc": 1, "msg": "docker stack deploy failed", "stderr": REFUSED}
     done = released(tmp_path, {"community.docker.docker_stack": [({}, refusal), ({}, {})]})
     assert done.code == 2, done.output
-    expected = ["stack_release", "docker_stack", "stack_verdict", "stack_release", *PUT_BACK]
+    expected = ["_stack_release", "docker_stack", "stack_verdict", "_stack_release", *PUT_BACK]
     assert done.order(*WORK) == expected
     assert recorded(done) == ["failed"]
     assert int(done.of("stack_verdict")[0]["args"]["timeout"]) == 0
@@ -382,9 +382,9 @@ def test_lost_client_output_is_retried_and_not_reported_as_a_rejection(
 
 def test_a_failed_smoke_test_rolls_back(tmp_path: Path) -> None:
     wrong = {"failed": True, "wrong": True, "msg": "n1: status 500", "findings": ["n1: status 500"]}
-    done = released(tmp_path, {"monsterstack.swarm.http_smoke": [({}, wrong)]})
+    done = released(tmp_path, {"monsterstack.swarm._http_smoke": [({}, wrong)]})
     assert done.code == 2, done.output
-    expected = ["stack_release", "docker_stack", "stack_verdict", "http_smoke", "stack_release"]
+    expected = ["_stack_release", "docker_stack", "stack_verdict", "_http_smoke", "_stack_release"]
     assert done.order(*WORK) == [*expected, *PUT_BACK]
     assert recorded(done) == ["failed"]
     assert "Rolled back to release 1" in done.output
@@ -427,7 +427,7 @@ def test_an_unobserved_canary_is_rolled_back(tmp_path: Path, seen: str) -> None:
     probe = {"verdict": seen, "why": "so it was"}
     done = released(
         tmp_path,
-        {"monsterstack.swarm.availability_probe": [({}, probe)]},
+        {"monsterstack.swarm._availability_probe": [({}, probe)]},
         stack_canary=CANARY,
         plan={"pace": {"services": {"web": {}}}, "handed_over": PACED, "lasting": PACED},
     )
@@ -500,9 +500,9 @@ def test_an_image_that_was_set_by_hand_is_replaced(tmp_path: Path) -> None:
     change = {"action": "changed", "reasons": ["image", "drift"], "unjudged": True}
     done = released(tmp_path, plan={"plan": {"web": change}})
     assert done.code == 0, done.output
-    asked = [call["args"].get("state") for call in done.of("stack_release")]
+    asked = [call["args"].get("state") for call in done.of("_stack_release")]
     assert asked == ["read", "labelled", "recorded"]
-    assert done.of("stack_release")[1]["args"]["services"] == ["web"]
+    assert done.of("_stack_release")[1]["args"]["services"] == ["web"]
 
 
 @pytest.mark.extended
@@ -518,7 +518,7 @@ def test_redeploying_a_recorded_release_keeps_the_current_replicas(tmp_path: Pat
         stack_running={"current": {"number": 2}, "secrets": [], "versions": {}, "running": running},
     )
     # Somebody set api to 12 by hand since scale.yml said 6.
-    asked = done.of("stack_release")[0]["args"]["replicas"]
+    asked = done.of("_stack_release")[0]["args"]["replicas"]
     assert asked == {"web": 10, "api": 12, "gone": 3}
 
 
@@ -526,7 +526,7 @@ def test_redeploying_a_recorded_release_keeps_the_current_replicas(tmp_path: Pat
 def test_recording_a_release_is_retried_during_a_leader_election(tmp_path: Path) -> None:
     """The record must be written, or the next site.yml would revert a converged release."""
     answers: Answers = {
-        "monsterstack.swarm.stack_release": [
+        "monsterstack.swarm._stack_release": [
             ({"state": "recorded"}, {"failed": True, "msg": "The swarm does not have a leader."}),
             ({"state": "recorded"}, {"number": 2}),
             ({}, PLAN),
@@ -551,8 +551,8 @@ def test_passwords_do_not_get_into_the_hosts_journal(tmp_path: Path) -> None:
     """Without no_log, Ansible writes a module's arguments to the host's journal (`Invoked
     with`)."""
     asked: dict[str, dict[str, Any]] = {
-        "stack_release": {"compose": {"services": {}}},
-        "http_smoke": {"asked_from": "host", "addresses": [], "port": 1, "checks": [FORM]},
+        "_stack_release": {"compose": {"services": {}}},
+        "_http_smoke": {"asked_from": "host", "addresses": [], "port": 1, "checks": [FORM]},
     }
     tasks: list[dict[str, Any]] = []
     for name, given in asked.items():

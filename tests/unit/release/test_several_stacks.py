@@ -51,7 +51,7 @@ HOSTS = """
       register: __seen
     - ansible.builtin.add_host: "{{ host }}"
       vars:
-        host: "{{ lookup('monsterstack.swarm.stack_host', item, through='m1', group='stacks') }}"
+        host: "{{ lookup('monsterstack.swarm._stack_host', item, through='m1', group='stacks') }}"
       loop: [shop, blog]
       changed_when: false
       no_log: true
@@ -117,7 +117,7 @@ def test_each_stack_is_validated_with_its_own_context(tmp_path: Path) -> None:
     text = "{{ __run.stack }} has {{ survey_fits.services | sort | first }} on {{ __present }}."
     plays[1]["tasks"].append({f"{OURS}.say": {"lines": text}})
     facts = info("m1", files={}, memory_bytes=2**33, disk_free_bytes=2**35, cpus=8)
-    done = Stage(tmp_path, {f"{OURS}.host_info": [({}, facts)]}).play(
+    done = Stage(tmp_path, {f"{OURS}._host_info": [({}, facts)]}).play(
         plays, hosts={"m1": {"ansible_host": "192.0.2.1"}}, stacks=["monsterstack", "edge"]
     )
     assert done.code == 0, done.output

@@ -13,7 +13,7 @@ from tests.unit.stand_ins import OURS, Stage, role
 )
 def test_only_the_named_services_are_stopped_started_and_awaited(tmp_path, named, changed, awaited):
     answers = {
-        f"{OURS}.stack_state": [({}, {})],
+        f"{OURS}._stack_state": [({}, {})],
         f"{OURS}.stack_verdict": [({}, {"summary": []})],
     }
     given = {"stack_name": "shop", "stack_services": named}

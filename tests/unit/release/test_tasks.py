@@ -31,13 +31,13 @@ def tasks_of(playbook: str) -> Iterator[Task]:
 def takes_the_lock(task: Task) -> bool:
     """For all that comes after it."""
     guarded = task.get("guard_stack") == "{{ __stack }}" and task.get("guard_keep") is True
-    return guarded or task.get("monsterstack.swarm.stack_lock", {}).get("state") == "taken"
+    return guarded or task.get("monsterstack.swarm._stack_lock", {}).get("state") == "taken"
 
 
 def test_new_secret_values_are_generated_under_the_stacks_lock() -> None:
     tasks = list(tasks_of("rotate_secrets.yml"))
     lock = next((number for number, task in enumerate(tasks) if takes_the_lock(task)), len(tasks))
-    using = [number for number, task in enumerate(tasks) if "renewed_secrets" in json.dumps(task)]
+    using = [number for number, task in enumerate(tasks) if "_renewed_secrets" in json.dumps(task)]
     assert using
     assert lock <= min(using), [tasks[number]["name"] for number in using]
 
@@ -58,14 +58,14 @@ def test_a_rollback_selects_its_release_under_the_stacks_lock(
     running = {"current": {"tag": "2.0"}, "previous": first, "releases": [first], "secrets": []}
     info = {"engine": {"installed": True, "running": True}, "swarm": {"state": "active"}}
     answers: Answers = {
-        f"{OURS}.preflight": [({}, {})],
-        f"{OURS}.host_info": [({}, {**info, "addresses": [], "stacks": {}})],
-        f"{OURS}.cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
-        f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
-        f"{OURS}.stack_lock": [({}, running)],
+        f"{OURS}._preflight": [({}, {})],
+        f"{OURS}._host_info": [({}, {**info, "addresses": [], "stacks": {}})],
+        f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
+        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        f"{OURS}._stack_lock": [({}, running)],
         "community.docker.docker_login": [({}, {})],
         "community.docker.docker_stack": [({}, {})],
-        f"{OURS}.stack_release": [({}, {"failed": True, "msg": "enough"})],
+        f"{OURS}._stack_release": [({}, {"failed": True, "msg": "enough"})],
     }
     hosts = {"m1": {"ansible_host": "192.0.2.1"}}
     done = Stage(tmp_path / "stage", answers).play(
@@ -73,7 +73,7 @@ def test_a_rollback_selects_its_release_under_the_stacks_lock(
     )
     assert done.code == 2, done.output
     assert done.output.count(said) == 1, done.output
-    assert [call["args"]["state"] for call in done.of("stack_lock")] == ["taken", "released"]
+    assert [call["args"]["state"] for call in done.of("_stack_lock")] == ["taken", "released"]
     assert ("enough" in done.output) == (not words), done.output
 
 
@@ -81,7 +81,7 @@ def test_a_compose_file_is_written_privately_and_never_printed(tmp_path: Path) -
     """A compose file can contain passwords, so `--diff` shows neither its old nor its new text."""
     file = tmp_path / "stacks/shop/compose.yml"
     given = {"path": str(file), "text": "PASSWORD: new"}
-    play = {"hosts": "all", "gather_facts": False, "tasks": [{f"{OURS}.private_file": given}]}
+    play = {"hosts": "all", "gather_facts": False, "tasks": [{f"{OURS}._private_file": given}]}
     (tmp_path / "play.yml").write_text(json.dumps([play]))
     words = ("-i", "localhost,", "-c", "local", "--diff", "-v", tmp_path / "play.yml")
     for dry, became in ((True, None), (False, "PASSWORD: new"), (False, "PASSWORD: new")):

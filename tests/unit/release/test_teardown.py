@@ -15,7 +15,7 @@ import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
-from ansible_collections.monsterstack.swarm.plugins.modules import stack_absent
+from ansible_collections.monsterstack.swarm.plugins.modules import _stack_absent
 from tests.unit import mock_engine as fixtures
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 
@@ -59,11 +59,11 @@ def test_removing_the_swarm_is_rejected_while_other_stacks_run(
     module: Any = SimpleNamespace(check_mode=True, params=params)
     engine: Any = Listed(stacks)
     if piece:
-        with pytest.raises(stack_absent.AbsentError, match=re.escape(piece)):
-            stack_absent.remove_stack(module, engine)
+        with pytest.raises(_stack_absent.AbsentError, match=re.escape(piece)):
+            _stack_absent.remove_stack(module, engine)
     else:
         mine = ["service mine_web"] if "mine" in stacks else []
-        assert stack_absent.remove_stack(module, engine)["removed"] == mine
+        assert _stack_absent.remove_stack(module, engine)["removed"] == mine
 
 
 def test_a_network_used_by_another_stack_stops_the_teardown_before_it_starts() -> None:
@@ -82,8 +82,8 @@ def test_a_network_used_by_another_stack_stops_the_teardown_before_it_starts() -
     params = {"stack": "mine", "alone": False, "timeout": 1}
     module: Any = SimpleNamespace(check_mode=False, params=params)
     engine: Any = Shared(["mine", "shop"])
-    with pytest.raises(stack_absent.AbsentError, match="shop_web uses the network mine_shared"):
-        stack_absent.remove_stack(module, engine)
+    with pytest.raises(_stack_absent.AbsentError, match="shop_web uses the network mine_shared"):
+        _stack_absent.remove_stack(module, engine)
 
 
 @pytest.mark.parametrize("ends", [False, True])
@@ -92,11 +92,11 @@ def test_teardown_checks_for_other_stacks_only_when_it_removes_the_swarm(
 ) -> None:
     plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
     (play,) = [one for one in plays if one["name"] == "Remove the stack"]
-    modules = (f"{OURS}.stack_lock", f"{OURS}.stack_absent")
+    modules = (f"{OURS}._stack_lock", f"{OURS}._stack_absent")
     stage = Stage(tmp_path, {module: [({}, {})] for module in modules})
     done = stage.play([{**play, "hosts": "m1"}], "-e", f"swarm={ends}", stack="map")
     assert done.code == 0, done.output
-    assert [call["args"] for call in done.of("stack_absent")] == [
+    assert [call["args"] for call in done.of("_stack_absent")] == [
         {"stack": "map", "alone": ends, "keep": True, "keep_secrets": False, "built": []}
     ]
 
@@ -114,7 +114,7 @@ def test_volumes_and_swarm_are_kept_unless_a_manager_removed_the_stack(
     stage = Stage(
         tmp_path,
         {
-            "monsterstack.swarm.stack_absent": [({"gone": True}, {}), ({"gone": False}, refusal)],
+            "monsterstack.swarm._stack_absent": [({"gone": True}, {}), ({"gone": False}, refusal)],
             "community.docker.docker_swarm": [({}, {})],
         },
     )
@@ -137,7 +137,7 @@ def test_no_manager_leaves_the_swarm_while_a_volume_is_in_use(tmp_path: Path) ->
     stage = Stage(
         tmp_path,
         {
-            "monsterstack.swarm.stack_absent": [({"stack": "held"}, refusal), ({}, {})],
+            "monsterstack.swarm._stack_absent": [({"stack": "held"}, refusal), ({}, {})],
             "community.docker.docker_swarm": [({}, {})],
         },
     )
@@ -171,8 +171,8 @@ def test_the_module_keeps_volumes_until_the_stack_is_removed() -> None:
     params = {"stack": "mine", "gone": False, "keep": False, "timeout": 1}
     module: Any = SimpleNamespace(check_mode=False, params=params)
     disk: Any = Disk()
-    with pytest.raises(stack_absent.AbsentError, match="neither volumes nor the swarm"):
-        stack_absent.remove_volumes(module, disk)
+    with pytest.raises(_stack_absent.AbsentError, match="neither volumes nor the swarm"):
+        _stack_absent.remove_volumes(module, disk)
     assert "mine_data" in disk.volumes
 
 
@@ -199,7 +199,7 @@ def test_every_remaining_volume_is_reported(keep: bool, check: bool) -> None:
     params = {"stack": "mine", "gone": True, "keep": keep, "timeout": 1}
     module: Any = SimpleNamespace(check_mode=check, params=params)
     disk: Any = Disk()
-    told = stack_absent.remove_volumes(module, disk)
+    told = _stack_absent.remove_volumes(module, disk)
     node = platform.node()
     others = [f"registry_data on {node}", f"shop_data on {node}"]
     assert told["left"] == ([f"mine_data on {node}"] if keep else []) + others
@@ -234,7 +234,7 @@ def test_the_maintenance_page_is_removed_with_its_stack(name: str, image: str, g
     )
     params = {"stack": "mine", "alone": goes, "timeout": 1, "keep": True}
     module: Any = SimpleNamespace(check_mode=False, params=params)
-    assert stack_absent.remove_stack(module, engine)["changed"] is goes
+    assert _stack_absent.remove_stack(module, engine)["changed"] is goes
     assert deleted == (["/services/p"] if goes else [])
 
 
@@ -243,9 +243,9 @@ def test_only_a_removed_stack_needs_no_call_to_unlock(mock_engine, run_tasks):
     mock_engine.routes = {"GET /services": lambda call: [] if call.query else [other]}
     tasks = {}
     for stack in ("rejected", "removed"):
-        tasks[f"lock_{stack}"] = ("stack_lock", {"stack": stack, "state": "taken"})
-        tasks[stack] = ("stack_absent", {"stack": stack, "alone": stack == "rejected"})
-        tasks[f"unlock_{stack}"] = ("stack_lock", {"stack": stack, "state": "released"})
+        tasks[f"lock_{stack}"] = ("_stack_lock", {"stack": stack, "state": "taken"})
+        tasks[stack] = ("_stack_absent", {"stack": stack, "alone": stack == "rejected"})
+        tasks[f"unlock_{stack}"] = ("_stack_lock", {"stack": stack, "state": "released"})
     run = run_tasks(tasks)
     assert (run.rejected["failed"], run.removed["failed"]) == (True, False)
     assert "msg" not in run.unlock_rejected
@@ -266,7 +266,7 @@ def test_a_teardown_removes_only_images_that_no_other_stack_needs(locked):
         configs.append({"Spec": {"Labels": labels, "Data": data}})
     engine: Any = SimpleNamespace(get={"/configs": configs}.get)
     others = [{"Spec": {"TaskTemplate": {"ContainerSpec": {"Image": running}}}}]
-    found = stack_absent.unused_images(engine, "mine", [records["mine"]], others, built)
+    found = _stack_absent.unused_images(engine, "mine", [records["mine"]], others, built)
     assert found == ([own], [own, stray] if locked == "mine" else [own])
 
 
@@ -291,12 +291,12 @@ def node(mock_engine, tmp_path):
 
 def clean(node, check=False, **options):
     def fail_json(msg):
-        raise stack_absent.AbsentError(msg)
+        raise _stack_absent.AbsentError(msg)
 
     params = {"stack": "mine", "gone": True, "keep": False, "timeout": 0, "images": [OWN]}
     params |= {"folder": str(node.files / "mine"), "docker_host": node.socket, **options}
     module = SimpleNamespace(check_mode=check, params=params, fail_json=fail_json)
-    return stack_absent.clean_node(module, stack_absent.Engine(node.socket))
+    return _stack_absent.clean_node(module, _stack_absent.Engine(node.socket))
 
 
 @pytest.mark.parametrize("only", [{"images": []}, {"folder": None}], ids=["files", "images"])
@@ -308,7 +308,7 @@ def test_a_dry_run_predicts_the_change_and_removes_nothing(node, only):
 @pytest.mark.parametrize("gone", [True, False], ids=["a volume is in use", "the stack is there"])
 def test_files_and_images_stay_after_a_failure(node, mock_engine, gone):
     mock_engine.routes["DELETE /volumes/mine_data"] = (409, {"message": "in use"})
-    with pytest.raises(stack_absent.AbsentError):
+    with pytest.raises(_stack_absent.AbsentError):
         clean(node, gone=gone)
     assert (node.files / "mine").exists()
     assert f"/images/{OWN}" not in node.deleted()

@@ -31,18 +31,18 @@ def test_a_run_writes_its_errors_and_releases_to_result_json(tmp_path: Path) -> 
         tmp_path / "stage",
         {
             f"{OURS}._release_finish": [({}, {"outcome": OUTCOME})],
-            f"{OURS}.node_drain": [({}, FAILED)],
+            f"{OURS}._node_drain": [({}, FAILED)],
         },
     )
     tasks = [
         {
-            **task("node_drain", state="secret"),
+            **task("_node_drain", state="secret"),
             "no_log": True,
             "when": "inventory_hostname == 'm2'",
         },
         task("_release_finish"),
         # What is mended is no failure of the run.
-        {"name": "Try", "block": [task("node_drain")], "rescue": [task("say", lines="mended")]},
+        {"name": "Try", "block": [task("_node_drain")], "rescue": [task("say", lines="mended")]},
         task("say", refuse=True, lines=["w1: too old.", "w2: too old."]),
     ]
     play = {"hosts": "managers", "gather_facts": False, "tasks": tasks}

@@ -94,7 +94,7 @@ def test_the_result_document_has_the_run_its_releases_and_its_probes() -> None:
     ]
     asked = {"state": "stopped", "probe": {"title": "shop"}}
     report = {"report": probe_samples.summarise(samples), "lines": []}
-    for event in (plan(), finished(*GOOD), ("availability_probe", asked, report)):
+    for event in (plan(), finished(*GOOD), ("_availability_probe", asked, report)):
         result.take(event[0], "m1", *event[1:])
     assert result.document(61.04, True, ["w2: it failed"], []) == {
         "version": 1,

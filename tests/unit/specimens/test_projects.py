@@ -17,7 +17,7 @@ from tests.specimens.files import content, loaded, unpacked
 from tests.unit.playing import PROJECT, ansible_playbook
 
 NAMES = loaded(1, "secrets.json")
-SECRET_NAMES = "secret | monsterstack.swarm.secret_names(__stack, __secret_key)"
+SECRET_NAMES = "secret | monsterstack.swarm._secret_names(__stack, __secret_key)"
 PLAIN = "lookup('monsterstack.swarm._context', 'plain')"
 
 

@@ -13,7 +13,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile impor
     conversion,
     objects,
 )
-from ansible_collections.monsterstack.swarm.plugins.modules import stack_adoption, stack_secrets
+from ansible_collections.monsterstack.swarm.plugins.modules import _stack_adoption, _stack_secrets
 from tests.unit.playing import needs_client
 from tests.unit.stackfile.test_conversion import config
 
@@ -43,7 +43,7 @@ def stored(stack):
     engine = SimpleNamespace(get=lambda _path: [], post=lambda _path, body: sent.append(body))
     contents = json.loads(json.dumps({"secrets": stack.secrets, "configs": stack.configs}))
     params = {"stack": "shop", "key": "k", "adopted": {}, **contents}
-    stack_secrets.create(SimpleNamespace(params=params, check_mode=False), engine)
+    _stack_secrets.create(SimpleNamespace(params=params, check_mode=False), engine)
     return {objects.short_name("shop", body["Name"]): body for body in sent}
 
 
@@ -57,7 +57,7 @@ def test_binary_files_and_templates_are_stored_as_by_docker(section):
     assert "Templating" not in sent["store"]
     assert base64.b64decode(sent["c"]["Data"]) == FILES["c.txt"]
     assert sent["c"]["Templating"] == {"Name": "golang"}
-    adopted = {name: stack_adoption.content_of({"Spec": body}) for name, body in sent.items()}
+    adopted = {name: _stack_adoption.content_of({"Spec": body}) for name, body in sent.items()}
     assert adopted == getattr(stack, section)
 
 

@@ -23,11 +23,11 @@ def play(tmp_path, plays, definition, *words):
     facts = info("m1", secrets=[TOKEN], bound_labels=BOUND, files={})
     facts["stacks"] = {"shop": {"services": {"db": {"secrets": [TOKEN], "ports": []}}}}
     answers = {
-        f"{OURS}.host_info": [({}, facts)],
-        f"{OURS}.cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
-        f"{OURS}.credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
-        f"{OURS}.stack_lock": [({}, {})],
-        f"{OURS}.stack_absent": [({}, {"removed": [], "left": [], "tag": None})],
+        f"{OURS}._host_info": [({}, facts)],
+        f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
+        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        f"{OURS}._stack_lock": [({}, {})],
+        f"{OURS}._stack_absent": [({}, {"removed": [], "left": [], "tag": None})],
         "community.docker.docker_swarm_service": [({}, {})],
         "community.docker.docker_swarm": [({}, {})],
     }
@@ -40,14 +40,14 @@ def play(tmp_path, plays, definition, *words):
 def test_a_teardown_with_an_invalid_definition_keeps_pins_and_secrets(tmp_path):
     done = play(tmp_path, "teardown.yml", NO_YAML, "confirm=shop")
     assert done.code == 0, done.output
-    assert "shop.data" in done.of("cluster_plan")[0]["args"]["pins"]
-    assert done.of("stack_absent")[0]["args"]["keep_secrets"] is True
+    assert "shop.data" in done.of("_cluster_plan")[0]["args"]["pins"]
+    assert done.of("_stack_absent")[0]["args"]["keep_secrets"] is True
 
 
 def test_removing_the_swarm_is_rejected_with_an_invalid_definition(tmp_path):
     done = play(tmp_path, "teardown.yml", NO_YAML, "confirm=shop swarm=true")
     assert done.code == 2, done.output
-    assert not done.order("stack_lock", "stack_absent", "docker_swarm")
+    assert not done.order("_stack_lock", "_stack_absent", "docker_swarm")
 
 
 @pytest.mark.parametrize("key", ["pins", "derived_secrets"])
@@ -63,13 +63,13 @@ def test_a_rollback_takes_secrets_and_tag_from_the_record(tmp_path, key):
         "vars": {"release_recorded": True, "guard_running": RUNNING},
         "tasks": [
             {"ansible.builtin.import_role": again},
-            {f"{OURS}.stack_lock": {**shown, "tag": "{{ __inputs.tag_from }}"}},
+            {f"{OURS}._stack_lock": {**shown, "tag": "{{ __inputs.tag_from }}"}},
         ],
     }
     plays = [{"ansible.builtin.import_playbook": "preflight.yml", "vars": wishes}, release]
     done = play(tmp_path, plays, f"stack_definition: {{{key}: {{a: '{{{{ nope }}}}'}}}}")
     assert done.code == 0, done.output
-    assert done.of("stack_lock")[0]["args"] == {
+    assert done.of("_stack_lock")[0]["args"] == {
         "values": {},
         "kept": {"token": TOKEN},
         "tag": {"value": "1.0", "files": "2"},

@@ -190,9 +190,9 @@ def test_a_promotion_deploys_the_digest_without_a_lookup_or_a_build(tmp_path, mo
     files = {"stack.yml": "services: {web: {build: .}}", "Dockerfile": "FROM scratch"}
     done = recordings.release(tmp_path, "rolling_update.yml", "-e", "images_from=try", files=files)
     assert done.code == 0, done.output
-    assert done.of("host_info")[0]["args"]["releases"] == ["try"]
-    assert THEIRS["web"] in json.dumps(done.of("stack_release")[0])
-    assert not done.of("image_info")
+    assert done.of("_host_info")[0]["args"]["releases"] == ["try"]
+    assert THEIRS["web"] in json.dumps(done.of("_stack_release")[0])
+    assert not done.of("_image_info")
 
 
 def test_staging_gets_its_own_host_and_none_of_productions_secrets(tmp_path):

@@ -199,11 +199,11 @@ def played(folder, engine, *options, exists=True, hosts=("m1",)):
         return text.replace("/var/lib/monsterstack-swarm-archive", str(engine.root / "sent"))
 
     answers = {
-        "host_info": INFO,
-        "preflight": {},
-        "cluster_plan": {**DECIDED, "exists": exists},
-        "credentials_plan": {"folder": str(folder), "kept": {}},
-        "stack_lock": {"others_worked": False},
+        "_host_info": INFO,
+        "_preflight": {},
+        "_cluster_plan": {**DECIDED, "exists": exists},
+        "_credentials_plan": {"folder": str(folder), "kept": {}},
+        "_stack_lock": {"others_worked": False},
         "_volume_services": {},
     }
     stage = Stage(

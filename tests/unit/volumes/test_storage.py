@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import firewall, peer_rules
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import storage
-from ansible_collections.monsterstack.swarm.plugins.modules import _volume_probe, host_info
+from ansible_collections.monsterstack.swarm.plugins.modules import _host_info, _volume_probe
 
 NODES = {"m1": "192.0.2.1", "w1": "192.0.2.2", "w2": "192.0.2.3"}
 NFS = storage.Wanted("nfs", ["m1"], nodes=NODES)
@@ -81,7 +81,7 @@ def test_only_the_server_turns_delegations_off_and_nothing_is_unmounted(host, wo
 
 @pytest.mark.parametrize("path", storage.WRITTEN)
 def test_host_info_reports_each_written_file(path):
-    assert any(fnmatch(path, pattern) for pattern in host_info.WRITTEN_BY_ROLES)
+    assert any(fnmatch(path, pattern) for pattern in _host_info.WRITTEN_BY_ROLES)
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@
   tasks:
     - name: Send the settings to the command
       connection_settings:
-        stack: "{{ lookup('monsterstack.swarm.stack_name', 'monsterstack') }}"
+        stack: "{{ lookup('monsterstack.swarm._stack_name', 'monsterstack') }}"
         stacks: "{{ stacks | default([]) }}"
         advertised: "{{ swarm_advertise_address | default('') }}"
         python: "{{ ansible_python_interpreter | default(lookup('ansible.builtin.config', 'INTERPRETER_PYTHON')) }}"

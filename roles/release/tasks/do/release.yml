@@ -13,7 +13,7 @@
   block:
     # Its result is what the cluster has recorded of the stack. The playbooks read it by the role guard's name for it.
     - name: Lock the stack  # noqa: var-naming[no-role-prefix]
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         stack: "{{ __stack }}"
         state: taken
         wait: "{{ __lock_wait }}"
@@ -38,7 +38,7 @@
       tags: [stack]
       block:
         - name: Start the probe
-          monsterstack.swarm.availability_probe:
+          monsterstack.swarm._availability_probe:
             state: started
             probe: "{{ __probe | combine({'new_port': __release_new_port}) }}"
           become: false
@@ -57,7 +57,7 @@
             stack_locked: true
       always:
         - name: Stop the probe
-          monsterstack.swarm.availability_probe:
+          monsterstack.swarm._availability_probe:
             state: stopped
             probe: "{{ __probe }}"
             print_report: true
@@ -66,7 +66,7 @@
   always:
     # After a good release this task makes no call: the task that recorded it has unlocked the stack.
     - name: Unlock the stack
-      monsterstack.swarm.stack_lock:
+      monsterstack.swarm._stack_lock:
         stack: "{{ __stack }}"
         state: released
       tags: [always]

@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The filter _local_address; module_utils/model/addresses.py implements it."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _local_address
+version_added: 0.1.0
+short_description: "[INTERNAL] An address that a host itself has"
+description:
+  - The address given, where one of the host's interfaces has it. Else the one that the host has in
+    its Swarm, else its first one.
+  - The address by which the world reaches a host (NAT, a name) need not be one that it has.
+positional: _input, given
+options:
+  _input:
+    description: What P(monsterstack.swarm._host_info#module) said of the host.
+    type: dict
+    required: true
+  given:
+    description: The address wished for.
+    type: str
+    required: true
+"""
+
+RETURN = r"""
+_value:
+  description: The address.
+  type: str
+"""
+
+from collections.abc import Callable
+from typing import Any
+
+from ..module_utils.model.addresses import local_address
+
+
+class FilterModule:
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"_local_address": local_address}

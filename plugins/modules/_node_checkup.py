@@ -1,0 +1,431 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _node_checkup
+short_description: "[INTERNAL] Test a node's network paths, services, certificates and disks"
+version_added: 0.1.0
+description:
+  - Runs on all nodes at the same time. Each sends to all others and listens to all others for a few
+    seconds. It uses TCP connections to 2377 and 7946, a VXLAN packet that nobody takes, an ESP
+    packet that nobody takes, long packets that must not be fragmented, and the engines' own gossip
+    on 7946/udp.
+  - What arrives is counted behind the host's firewall, in a raw socket.
+  - From inside the network namespace of a task it resolves each service of the same networks and
+    asks the service's address and each of its tasks.
+  - Reads certificates, disks and memory. Changes nothing and installs nothing.
+extends_documentation_fragment:
+  - monsterstack.swarm.internal
+  - monsterstack.swarm.engine
+  - monsterstack.swarm.attributes
+  - monsterstack.swarm.attributes.reads
+options:
+  address:
+    description: The IPv4 address that this node has in the Swarm. Required without O(job).
+    type: str
+  peers:
+    description: Addresses of the other nodes, by name.
+    type: dict
+    default: {}
+  managers:
+    description: Names of those nodes that are managers.
+    type: list
+    elements: str
+    default: []
+  data_port:
+    description: UDP port of the overlay networks. Required without O(job).
+    type: int
+  seconds:
+    description: After how long the check ends when not everything was heard.
+    type: int
+    default: 12
+  data_root:
+    description: Where the engine keeps its data.
+    type: str
+    default: /var/lib/docker
+  containerd_root:
+    description: Where containerd keeps its data, images included with newer engines.
+    type: str
+    default: /var/lib/containerd
+  job:
+    description:
+      - The C(ansible_job_id) of a checkup that works in the background (C(async) with C(poll=0)).
+      - Waits for its result and removes its results file from the node.
+    type: str
+notes:
+  - Needs root, for raw sockets and network namespaces. Nodes with IPv6 addresses are not probed.
+"""
+
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
+
+RETURN = r"""
+seconds:
+  description: How long the exchange of packets took.
+  returned: always
+  type: float
+interface_mtu:
+  description: MTU of the interface with O(address), or null.
+  returned: always
+  type: int
+peers:
+  description:
+    - By name of the peer, how many packets came from it (C(vxlan), C(esp), C(gossip)), the longest
+      one (C(largest)), the address they bore (C(source)), and why the own host did not send
+      (C(refused)).
+    - C(tcp) has open, closed, silent or an error for each port.
+  returned: always
+  type: dict
+networks:
+  description:
+    - Overlay networks of the tasks on this node with C(services) as the node knows them.
+    - C(names) has what each name resolved to, C(reached) what each address answered.
+    - C(task) is the one that it was seen from.
+  returned: always
+  type: dict
+tasks:
+  description: IDs of the tasks that run on this node after the look.
+  returned: always
+  type: list
+  elements: str
+task_ends:
+  description:
+    - For each task container, its C(service), when it C(ended) (0 if it runs), its memory C(limit),
+      whether it ran C(out_of_memory), and the C(faults) that kept its program from starting.
+  returned: when the engine responds
+  type: list
+  elements: dict
+mesh:
+  description: By service, the IDs of the tasks that this node's routing mesh knows.
+  returned: if the engine responds
+  type: dict
+  version_added: 0.2.0
+listening:
+  description: By service, the TCP ports on which its tasks on this node listen, except on loopback.
+  returned: always
+  type: dict
+error:
+  description: Why the engine could not be asked for its networks, or null.
+  returned: always
+  type: str
+published:
+  description: What each published TCP port, as this node knows it, answers on the node itself.
+  returned: always
+  type: dict
+root_certificate_not_after:
+  description: When the Swarm's own CA ends, or null.
+  returned: always
+  type: str
+registries:
+  description:
+    - Registries that the engine trusts by a CA of its own, with C(not_before), C(not_after) and
+      C(ca_not_after), or with C(error).
+  returned: always
+  type: dict
+disks:
+  description: Path, size, free bytes and inodes of the file systems that the engine needs.
+  returned: always
+  type: list
+  elements: dict
+memory:
+  description: Bytes in C(total) and C(available).
+  returned: always
+  type: dict
+"""
+
+import dataclasses
+import fcntl
+import glob
+import os
+import socket
+import ssl
+import struct
+import threading
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.diagnostics.packets import Exchange
+from ..module_utils.engine import async_job, inside
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.host_parsers import parse_sockets
+from ..module_utils.engine.secure import PARTIAL_CHAIN
+from ..module_utils.hosts.node_certificate import parse_certificate
+from ..module_utils.hosts.system import read
+from ..module_utils.model.networks import parse_services, task_ids
+from ..module_utils.model.ports import CLUSTER_PORT, GOSSIP_PORT
+from ..module_utils.rollout import task_ends
+
+SERVICE_LABEL = "com.docker.swarm.service.name"
+TASK_LABEL = "com.docker.swarm.task.id"
+JOB_TIMEOUT = 900  # seconds; longer than any checkup
+
+
+class Background(threading.Thread):
+    """Runs a function during the packet exchange. `result()` returns its value or raises."""
+
+    def __init__(self, work: Callable[[], Any]) -> None:
+        super().__init__(daemon=True)
+        self._work, self._value = work, None
+        self._error: Exception | None = None
+        self.start()
+
+    def run(self) -> None:
+        try:
+            self._value = self._work()
+        except Exception as error:
+            self._error = error
+
+    def result(self) -> Any:
+        self.join()
+        if self._error:
+            raise self._error
+        return self._value
+
+
+def interface_mtu(address: str) -> int | None:
+    """Return the MTU of the interface with an address (SIOCGIFADDR, SIOCGIFMTU; netdevice(7))."""
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sock:
+        for _index, name in socket.if_nameindex():
+            request = struct.pack("256s", name.encode())
+            try:
+                found = socket.inet_ntoa(fcntl.ioctl(sock, 0x8915, request)[20:24])
+            except OSError:
+                continue  # an interface without an IPv4 address
+            if found == address:
+                return int(struct.unpack_from("i", fcntl.ioctl(sock, 0x8921, request), 16)[0])
+    return None
+
+
+def ports_of(peers: dict[str, str], managers: list[str]) -> dict[str, dict[str, str]]:
+    """Return the state of each peer's Swarm TCP ports."""
+    wanted = [f"{name} {GOSSIP_PORT}" for name in peers]
+    wanted += [f"{name} {CLUSTER_PORT}" for name in managers if name in peers]
+
+    def connect(item: str) -> str:
+        name, port = item.split()
+        return inside.knock(peers[name], int(port), timeout=3)
+
+    found: dict[str, dict[str, str]] = {name: {} for name in peers}
+    for item, answer in inside.each_inside(None, connect, wanted).items():
+        name, port = item.split()
+        found[name][port] = answer
+    return found
+
+
+def view_from(engine: Engine, container: str, network: str) -> dict[str, Any] | None:
+    """Probe a network from inside a container. Return None if the container ends meanwhile."""
+    # A worker has a network only as long as one of its tasks is in it.
+    found = engine.find(f"/networks/{network}", verbose="true")
+    pid = inside.process_of(engine, container)
+    if not (found and pid):
+        return None
+    services = parse_services(found)
+    addresses = [one["vip"] for one in services.values() if one["vip"]]
+    addresses += [t["address"] for one in services.values() for t in one["tasks"].values()]
+    try:
+        names = inside.each_inside(pid, inside.resolve, list(services))
+        reached = inside.each_inside(pid, inside.knock, sorted(set(addresses)))
+    except (FileNotFoundError, ProcessLookupError):
+        return None
+    # Requests from a namespace that is being torn down fail, whatever the network's state.
+    if inside.process_of(engine, container) != pid:
+        return None
+    return {"services": services, "names": names, "reached": reached}
+
+
+def look_inside(engine: Engine) -> dict[str, Any]:
+    """Return the networks of this node's tasks, seen from inside one task each."""
+    networks: dict[str, Any] = {}
+    listed = engine.get("/networks", filters={"driver": ["overlay"]})
+    overlays = {network["Id"]: network["Name"] for network in listed}
+    for container in engine.get("/containers/json", filters={"label": [SERVICE_LABEL]}):
+        joined = (container.get("NetworkSettings") or {}).get("Networks") or {}
+        for attached in joined.values():
+            name = overlays.get(attached.get("NetworkID", ""), "ingress")
+            if name == "ingress" or name in networks:
+                continue
+            if view := view_from(engine, container["Id"], attached["NetworkID"]):
+                networks[name] = {"task": container["Names"][0].lstrip("/"), **view}
+    return networks
+
+
+def running_tasks(engine: Engine) -> list[str]:
+    """Return the IDs of the tasks whose containers run on this node."""
+    listed = engine.get("/containers/json", filters={"label": [TASK_LABEL]})
+    return sorted(container["Labels"][TASK_LABEL] for container in listed)
+
+
+def listening(engine: Engine) -> dict[str, list[int]]:
+    """Return the TCP ports that others can reach in this node's tasks, by service."""
+    found: dict[str, set[int]] = {}
+    for container in engine.get("/containers/json", filters={"label": [SERVICE_LABEL]}):
+        pid = inside.process_of(engine, container["Id"])
+        tables = [read(f"/proc/{pid}/net/{name}") for name in ("tcp", "tcp6")]
+        if any(tables):  # else it has just ended
+            found.setdefault(container["Labels"][SERVICE_LABEL], set()).update(
+                port
+                for table in tables
+                for port, address, _inode in parse_sockets(table or "", "tcp")
+                if not address.startswith(("127.", "::1", "::ffff:127."))
+            )
+    return {service: sorted(ports) for service, ports in found.items()}
+
+
+def read_mesh(engine: Engine) -> dict[str, dict[str, Any]]:
+    """Return the services in this node's routing mesh."""
+    ingress = engine.get("/networks", filters={"name": ["ingress"], "driver": ["overlay"]})
+    if not ingress:
+        return {}
+    return parse_services(engine.get(f"/networks/{ingress[0]['Id']}", verbose="true"))
+
+
+def probe_published_ports(services: dict[str, dict[str, Any]], address: str) -> dict[str, str]:
+    """Return the state of each port that these services publish."""
+    ports = sorted({str(port) for one in services.values() for port in one["published"]})
+    # Three attempts reach different tasks, so a task that has just ended causes no failure.
+    return inside.each_inside(None, lambda port: inside.knock(address, int(port), tries=3), ports)
+
+
+def inspect_engine(docker_host: str, address: str) -> dict[str, Any]:
+    """Return the engine's part of the result, which is empty if the engine does not respond."""
+    engine = Engine(docker_host, timeout=20)
+    try:
+        networks, mesh = look_inside(engine), read_mesh(engine)
+        return {
+            "networks": networks,
+            "mesh": {name: sorted(task_ids(service)) for name, service in mesh.items()},
+            "published": probe_published_ports(mesh, address),
+            "listening": listening(engine),
+            "tasks": running_tasks(engine),
+            "task_ends": [dataclasses.asdict(end) for end in task_ends.read(engine)],
+            "error": None,
+        }
+    except (EngineError, OSError) as error:
+        return {"networks": {}, "published": {}, "listening": {}, "tasks": [], "error": str(error)}
+
+
+def read_registry_certificates() -> dict[str, dict[str, str | None]]:
+    """Return the certificate expiry of each registry with a CA in /etc/docker/certs.d."""
+    found: dict[str, dict[str, str | None]] = {}
+    for path in glob.glob("/etc/docker/certs.d/*/ca.crt"):
+        name = Path(path).parent.name
+        registry, _colon, port = name.partition(":")
+        try:
+            context = ssl.create_default_context(cafile=path)
+            # Docker takes a CA too whose constraints are not marked as critical.
+            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+            context.verify_flags |= PARTIAL_CHAIN  # It also accepts an intermediate CA.
+            with (
+                socket.create_connection((registry, int(port or 443)), timeout=5) as plain,
+                context.wrap_socket(plain, server_hostname=registry) as secure,
+            ):
+                der = secure.getpeercert(binary_form=True) or b""
+            served = parse_certificate(ssl.DER_cert_to_PEM_cert(der))
+            authority = parse_certificate(Path(path).read_text("utf-8", "replace"))
+            found[name] = {
+                "not_before": served["not_before"],
+                "not_after": served["not_after"],
+                "ca_not_after": authority["not_after"],
+                "error": None,
+            }
+        except (OSError, ValueError) as error:
+            found[name] = {"not_after": None, "error": str(error)}
+    return found
+
+
+def disks(*roots: str) -> list[dict[str, Any]]:
+    """Return the file systems of the engine's data, of / and of the logs, each once."""
+    found: dict[int, dict[str, Any]] = {}
+    for path in (*roots, "/", "/var/log"):
+        try:
+            device, usage = os.stat(path).st_dev, os.statvfs(path)
+        except OSError:
+            continue
+        if device not in found:
+            found[device] = {
+                "path": path,
+                "size": usage.f_frsize * usage.f_blocks,
+                "free": usage.f_frsize * usage.f_bavail,
+                "inodes": usage.f_files,
+                "inodes_free": usage.f_favail,
+            }
+    return list(found.values())
+
+
+def memory() -> dict[str, int]:
+    """Return the total and available memory in bytes (proc_meminfo(5))."""
+    lines = Path("/proc/meminfo").read_text(encoding="ascii").splitlines()
+    values = {line.split(":")[0]: int(line.split()[1]) * 1024 for line in lines}
+    return {"total": values.get("MemTotal", 0), "available": values.get("MemAvailable", 0)}
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "address": {"type": "str"},
+            "peers": {"type": "dict", "default": {}},
+            "managers": {"type": "list", "elements": "str", "default": []},
+            "data_port": {"type": "int"},
+            "seconds": {"type": "int", "default": 12},
+            "data_root": {"type": "str", "default": "/var/lib/docker"},
+            "containerd_root": {"type": "str", "default": "/var/lib/containerd"},
+            "job": {"type": "str"},  # The action turns the ID into a path.
+            **ENGINE_OPTIONS,
+        },
+        required_one_of=[("address", "job")],
+        required_together=[("address", "data_port")],
+        supports_check_mode=True,
+    )
+    params = module.params
+    if params["job"]:
+        module.exit_json(**async_job.collect(Path(params["job"]), JOB_TIMEOUT))
+    address, peers = params["address"], params["peers"]
+    try:
+        for ip in (address, *peers.values()):
+            socket.inet_pton(socket.AF_INET, ip)
+    except OSError:
+        module.fail_json(
+            msg=f"{ip} is not an IPv4 address: the packets of this check need the addresses that "
+            "the nodes have in the Swarm, not names."
+        )
+    mtu = interface_mtu(address)
+    tcp = Background(lambda: ports_of(peers, params["managers"]))
+    engine = Background(lambda: inspect_engine(params["docker_host"], address))
+    registries = Background(read_registry_certificates)
+    exchange = Exchange(address, peers.values(), params["data_port"], mtu or 1500)
+    began = time.monotonic()
+    try:
+        heard = exchange.run(params["seconds"]) if peers else {}
+    except PermissionError as error:
+        module.fail_json(msg=f"raw sockets need root: add become: true ({error}).")
+    seconds = round(time.monotonic() - began, 1)
+    engine_facts = engine.result()
+    certificate = Path(params["data_root"], "swarm/certificates/swarm-root-ca.crt")
+    pem = certificate.read_text(encoding="ascii") if certificate.exists() else ""
+    module.exit_json(
+        changed=False,
+        seconds=seconds,
+        interface_mtu=mtu,
+        peers={
+            name: {
+                **{k: v for k, v in dataclasses.asdict(heard[peer]).items() if k[0] != "_"},
+                "tcp": tcp.result()[name],
+            }
+            for name, peer in peers.items()
+        },
+        **engine_facts,
+        root_certificate_not_after=parse_certificate(pem)["not_after"],
+        registries=registries.result(),
+        disks=disks(params["data_root"], params["containerd_root"]),
+        memory=memory(),
+    )
+
+
+if __name__ == "__main__":
+    main()

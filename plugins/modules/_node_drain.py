@@ -1,0 +1,380 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _node_drain
+short_description: "[INTERNAL] Move the work off a node, wait for it, and give it back"
+version_added: 0.1.0
+description:
+  - Runs on a manager. Setting a node to C(drain) stops its tasks first and starts others
+    afterwards, and waits for nothing (moby#34139).
+  - This module first rolls those services over to other nodes, new tasks first, of which less than
+    half would be left. Then it drains the node and waits until the tasks run elsewhere, healthy,
+    and the node has no container of the swarm left.
+  - Tasks that the routing mesh or another network of this manager has forgotten are not counted
+    among those that would be left.
+  - A service that may run on this node only stays down as long as the node is drained.
+  - Refuses when the other nodes have no room, when a service that is to be moved is not whole, and
+    when the managers would lose their quorum without this node.
+  - The availability that the node had is kept in its label C(monsterstack.swarm.maintenance), so
+    an interrupted run is taken up by the next one.
+extends_documentation_fragment:
+  - monsterstack.swarm.internal
+  - monsterstack.swarm.engine
+  - monsterstack.swarm.attributes
+options:
+  node:
+    description: ID or host name of the node.
+    type: str
+    required: true
+  state:
+    description:
+      - V(drained) moves the work off. If it fails, the node gets its availability back.
+      - V(restored) waits until the node is ready, gives it back the availability that it had, and
+        waits until what may run there only runs again.
+    type: str
+    choices: [drained, restored]
+    required: true
+  timeout:
+    description:
+      - Seconds to wait for each of these. Without it as long as the services' own settings need,
+        and 300 for the node itself.
+    type: int
+  force:
+    description: Drain although there is no room or a service is not whole. Never without quorum.
+    type: bool
+    default: false
+  demoted:
+    description:
+      - This node is to be no manager afterwards. So the others must be a quorum without it, and not
+        while it still counts.
+    type: bool
+    default: false
+  resting:
+    description:
+      - IDs or host names of nodes that are drained or paused for good. Any other node without work
+        is a place that is missed, so the only node beside it is not drained.
+      - The action plugin adds the nodes whose C(node_availability) says so in the inventory.
+    type: list
+    elements: str
+    default: []
+  lock_owner:
+    description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
+    type: dict
+attributes:
+  check_mode:
+    support: full
+    details: Tells what would be moved, and refuses what would be refused.
+  diff_mode:
+    support: none
+"""
+
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
+
+RETURN = r"""
+moves:
+  description: One line per service with something on the node, what becomes of it.
+  returned: when O(state=drained)
+  type: list
+  elements: str
+lines:
+  description: The same for people, also where there is none. The action plugin prints it.
+  returned: when O(state=drained)
+  type: list
+  elements: str
+was:
+  description: The availability before the node was drained.
+  returned: always
+  type: str
+availability:
+  description: The availability that it has now.
+  returned: always
+  type: str
+seconds:
+  description: How long it took.
+  returned: always
+  type: float
+"""
+
+import dataclasses
+import functools
+import re
+import time
+from collections.abc import Callable, Collection, Mapping, Sequence
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.engine import progress
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.host import summarise_node
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.engine.specs import same_node, update
+from ..module_utils.model import quorum
+from ..module_utils.model.node_names import node_name
+from ..module_utils.model.nodes import MAINTENANCE
+from ..module_utils.nodes import drain
+from ..module_utils.release.services import roll, wait
+from ..module_utils.rollout import time_limits
+from ..module_utils.rollout.snapshot import Snapshot
+from ..module_utils.stackfile.schedule import is_run
+
+
+class DrainError(Exception):
+    """The node cannot be drained or reactivated; the message is for the user."""
+
+
+def availability(node: Mapping[str, Any]) -> str:
+    return str(node["Spec"].get("Availability") or "active")
+
+
+def find(engine: Engine, wanted: str) -> dict[str, Any]:
+    """Return the one node with this ID or name. Raises DrainError."""
+    found = [node for node in engine.get("/nodes") if same_node(node, wanted)]
+    if len(found) != 1:
+        text = "does not list it" if not found else "lists it more than once"
+        raise DrainError(
+            f"{wanted}: the swarm {text}. See 'docker node ls', and name it by its ID."
+        )
+    return found[0]  # type: ignore[no-any-return]
+
+
+def set_availability(engine: Engine, node_id: str, value: str, was: str | None) -> None:
+    """Set a node's availability, and store `was` in its maintenance label; None removes it."""
+
+    def wanted(spec: dict[str, Any]) -> dict[str, Any]:
+        labels = {k: v for k, v in (spec.get("Labels") or {}).items() if k != MAINTENANCE}
+        if was:
+            labels[MAINTENANCE] = was
+        return {**spec, "Availability": value, "Labels": labels}
+
+    update(engine, f"/nodes/{node_id}", wanted)
+
+
+def seconds(module: AnsibleModule, services: Sequence[Any], snapshot: Snapshot) -> int:
+    """Return the timeout for replacing these services' tasks, which grows with their number."""
+    given = module.params["timeout"]
+    return (
+        time_limits.restart_seconds(services, len(snapshot.nodes)) if given is None else int(given)
+    )
+
+
+def overlays(engine: Engine) -> list[dict[str, Any]]:
+    """Return the overlay networks, with the services that this manager knows in them."""
+    listed = engine.get("/networks", filters={"driver": ["overlay"]})
+    found = (engine.find(f"/networks/{one['Id']}", verbose="true") for one in listed)
+    return [one for one in found if one]
+
+
+def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict[str, Any]:
+    """Move the node's tasks to other nodes, and drain it."""
+    force, name = module.params["force"], progress.shown_name(node_name(node))
+    snapshot = Snapshot.read(engine)
+    nodes = [_for_messages(entry) for entry in snapshot.nodes]
+    refuse = quorum.refuse_demotion if module.params["demoted"] else quorum.refuse_away
+    if refusal := refuse(nodes, _for_messages(node)):
+        raise DrainError(refusal)
+    label = (node["Spec"].get("Labels") or {}).get(MAINTENANCE)
+    was = label or availability(node)
+    moves = drain.plan_moves(snapshot, node, drain.forgotten(snapshot.tasks, overlays(engine)))
+    moved = [move.service for move in moves if move.how in ("roll", "drain")]
+    here = {move.service_id for move in moves}
+    problems = [one for s in snapshot.services if s["ID"] in here for one in drain.unread(s)]
+    problems += drain.without_place(moves, snapshot, node, module.params["resting"])
+    room = drain.without_room(snapshot.services, snapshot.nodes, node)
+    problems += room
+    stuck = _services(problems)
+    problems += drain.without_data(moves, snapshot)
+    # Before the drain, a service counts as healthy however recently its tasks started.
+    problems += drain.not_whole(moved, snapshot, settle=0)
+    if problems and not force:
+        more = (
+            (" (another node, fewer replicas or smaller reservations free capacity)")
+            if room
+            else ""
+        )
+        raise DrainError(
+            f"{name} is not drained: {'; '.join(problems)}. Repair that first{more}, or use "
+            "-e force=true."
+        )
+    told = [str(move) for move in moves]
+    result = {"moves": told, "lines": told or [f"{name}: no task to move"], "was": was}
+    rest = drain.left_on(node["ID"], snapshot.tasks)
+    if availability(node) == "drain" and not rest and not moved:
+        return {**result, "changed": False, "availability": "drain"}
+    if module.check_mode:
+        return {**result, "changed": True, "availability": "drain"}
+    keep = Renewal(engine, module.params["lock_owner"]).keep
+    progress.event(f"{name}: draining")
+    try:
+        needed = {one["ID"]: seconds(module, [one], snapshot) for one in snapshot.services}
+        move_all(engine, node["ID"], moves, was, needed, keep, _services(problems), stuck)
+        recheck_quorum(engine, node["ID"], refuse)
+    except (DrainError, EngineError, LockLostError) as problem:
+        set_availability(engine, node["ID"], was, None)
+        raise DrainError(
+            f"{name} was not drained, and its availability is {was} again: {problem}"
+        ) from problem
+    progress.event(f"{name}: drained")
+    return {**result, "changed": True, "availability": "drain"}
+
+
+def _for_messages(node: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a node's summary for the quorum's checks, whose errors name it."""
+    return {**summarise_node(node), "hostname": progress.shown_name(node_name(node))}
+
+
+def _services(problems: Sequence[str]) -> set[str]:
+    """Return the names of the services that these problems begin with."""
+    return {re.split("[: ]", problem, maxsplit=1)[0] for problem in problems}
+
+
+def move_all(
+    engine: Engine,
+    node_id: str,
+    moves: Sequence[drain.Move],
+    was: str,
+    needed: Mapping[str, float],
+    keep: Callable[[], None],
+    forced: Collection[str] = (),
+    stuck: Collection[str] = (),
+) -> None:
+    """Roll services off the node, drain it, and wait; `needed` has seconds by service ID. The
+    `forced` services need not reach full strength, and the `stuck` ones fit on no other node."""
+    rolled = [move for move in moves if move.how == "roll" and move.service not in stuck]
+    if rolled:
+        set_availability(engine, node_id, "pause", was)  # no new tasks; the old ones keep running
+    for move in rolled:
+        progress.event(f"{move.service}: starting its replicas on other nodes")
+        roll(engine, move.service_id)
+        whole = [] if move.service in forced else [move.service]
+        rest = functools.partial(still_here, engine, node_id, whole, [move.service_id])
+        timeout = needed[move.service_id]
+        complaint = wait(rest, time.monotonic() + timeout, keep)
+        if complaint and whole:
+            raise DrainError(f"after {timeout:.0f} s {complaint}")
+    timeout = max((needed[move.service_id] for move in moves), default=0.0)
+    set_availability(engine, node_id, "drain", was)
+    if stopped := [move.service for move in moves if move not in rolled]:
+        progress.event(f"stopping the node's tasks of {', '.join(stopped)}")
+    moved = [m.service for m in moves if m.how in ("roll", "drain") and m.service not in forced]
+    complaint = wait(lambda: still_here(engine, node_id, moved), time.monotonic() + timeout, keep)
+    if complaint:
+        raise DrainError(f"after {timeout:.0f} s {complaint}")
+
+
+def recheck_quorum(
+    engine: Engine, node_id: str, refuse: Callable[[Sequence[quorum.Node], quorum.Node], str | None]
+) -> None:
+    """Check the quorum again after the drain, which may have taken minutes, because the engine is
+    stopped next."""
+    nodes = [_for_messages(entry) for entry in engine.get("/nodes")]
+    own = next(entry for entry in nodes if entry["id"] == node_id)
+    if refusal := refuse(nodes, own):
+        raise DrainError(refusal)
+
+
+def still_here(
+    engine: Engine, node_id: str, names: Sequence[str], ids: Sequence[str] | None = None
+) -> str:
+    """Describe what the drain still waits for: tasks on the node, or degraded services."""
+    snapshot = Snapshot.read(engine)
+    left = [
+        task
+        for task in drain.left_on(node_id, snapshot.tasks)
+        if ids is None or task["ServiceID"] in ids
+    ]
+    if left:
+        states = ", ".join(sorted({task["Status"]["State"] for task in left}))
+        return f"{len(left)} tasks are still on the node ({states})"
+    return "; ".join(drain.not_whole(names, snapshot))
+
+
+def restored(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict[str, Any]:
+    """Restore the node's earlier availability, and wait for its services."""
+    name = progress.shown_name(node_name(node))
+    timeout = seconds(module, [], snapshot := Snapshot.read(engine))
+    label = (node["Spec"].get("Labels") or {}).get(MAINTENANCE)
+    was = label or availability(node)
+    keep = Renewal(engine, module.params["lock_owner"]).keep
+    if module.check_mode:
+        return {"changed": label is not None, "was": was, "availability": was}
+    complaint = wait(lambda: not_ready(engine, node["ID"]), time.monotonic() + timeout, keep)
+    if complaint:
+        raise DrainError(
+            f"{name} was not reactivated: after {timeout} s {complaint}. Check 'journalctl -u "
+            f"docker' there. It keeps its availability ({availability(node)})."
+        )
+    if label:
+        set_availability(engine, node["ID"], was, None)
+        progress.event(f"{name}: ready, and its availability is {was} again")
+    timeout = seconds(module, snapshot.services, snapshot)
+    complaint = wait(lambda: not_back(engine, node["ID"]), time.monotonic() + timeout, keep)
+    if complaint:
+        raise DrainError(f"{name} was reactivated, but after {timeout} s {complaint}")
+    return {"changed": label is not None, "was": was, "availability": was}
+
+
+def not_ready(engine: Engine, node_id: str) -> str:
+    """Return why a node cannot take tasks yet, or "". A manager must also be reachable."""
+    node = summarise_node(engine.get(f"/nodes/{node_id}"))
+    if node["status"] != "ready":
+        return f"the swarm lists it as {node['status']}"
+    if node["role"] == "manager" and not quorum.answers(node):
+        return f"the other managers do not reach it ({node['reachability'] or 'unknown'})"
+    count = quorum.managers([summarise_node(entry) for entry in engine.get("/nodes")])
+    return "" if count.enough else str(count)
+
+
+def not_back(engine: Engine, node_id: str) -> str:
+    """Describe the global services, and those bound to this node, that do not run yet."""
+    snapshot = Snapshot.read(engine)
+    node = next(entry for entry in snapshot.nodes if entry["ID"] == node_id)
+    if availability(node) == "drain":
+        return ""
+    everywhere = [
+        drain.name_of(service)
+        for service in snapshot.services
+        if drain.mode_of(service) == "Global" and drain.places(service, [node])
+    ]
+    here = [
+        drain.name_of(service)
+        for service in snapshot.services
+        if drain.only_here(service, node, snapshot.nodes) and not is_run(service)
+    ]
+    # Ignore tasks on other nodes, whose failures would otherwise abort every maintenance.
+    own = [task for task in snapshot.tasks if task.get("NodeID") == node_id]
+    part = dataclasses.replace(snapshot, nodes=[node], tasks=own)
+    alone = [name for name in here if name not in everywhere]
+    return "; ".join(drain.not_whole(everywhere, part) + drain.not_whole(alone, snapshot))
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "node": {"type": "str", "required": True},
+            "state": {"type": "str", "choices": ["drained", "restored"], "required": True},
+            "timeout": {"type": "int"},
+            "force": {"type": "bool", "default": False},
+            "demoted": {"type": "bool", "default": False},
+            "resting": {"type": "list", "elements": "str", "default": []},
+            "lock_owner": {"type": "dict"},
+            **ENGINE_OPTIONS,
+        },
+        supports_check_mode=True,
+    )
+    begin = time.monotonic()
+    work = drained if module.params["state"] == "drained" else restored
+    try:
+        engine = Engine(module.params["docker_host"])
+        result = work(module, engine, find(engine, module.params["node"]))
+    except (DrainError, EngineError, LockLostError) as problem:
+        module.fail_json(msg=str(problem))
+    module.exit_json(**result, seconds=round(time.monotonic() - begin, 1))
+
+
+if __name__ == "__main__":
+    main()
