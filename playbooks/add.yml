@@ -4,7 +4,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_operation: add
+    preflight_operation: add
 
 - name: Add the application
   # As a manager, because only hosts have all of the inventory's variables.
@@ -23,4 +23,4 @@
         expose: "{{ expose if 'expose' in __typed else omit }}"
         compose_file: "{{ compose_file if 'compose_file' in __typed else omit }}"
       vars:
-        __typed: "{{ hostvars.localhost.survey_command_line.typed }}"
+        __typed: "{{ hostvars.localhost.preflight_command_line.typed }}"

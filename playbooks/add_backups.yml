@@ -4,11 +4,11 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_operation: add_backups
-    survey_cluster: true
-    survey_credentials: true
-    survey_stacks: true
-    survey_lock: cluster
+    preflight_operation: add_backups
+    preflight_cluster: true
+    preflight_credentials: true
+    preflight_stacks: true
+    preflight_lock: cluster
 
 - name: Schedule the backups
   hosts: managers:~(managers|workers)$
@@ -39,7 +39,7 @@
 
     - name: Set up all nodes or none
       vars:
-        volume_backup_host_info: "{{ survey_host }}"
+        volume_backup_host_info: "{{ preflight_host }}"
         volume_backup_nodes: "{{ __nodes }}"
         volume_backup_stacks: "{{ __cluster.backups }}"
       block:
@@ -58,7 +58,7 @@
           ansible.builtin.include_role:
             name: monsterstack.swarm.volume_backup
             tasks_from: remove.yml
-          when: not survey_host.backups
+          when: not preflight_host.backups
 
         - name: Report the failure
           monsterstack.swarm.say:
@@ -79,7 +79,7 @@
       monsterstack.swarm._stack_lock:
         scope: cluster
         state: released
-      delegate_to: "{{ survey_plan.primary }}"
+      delegate_to: "{{ preflight_plan.primary }}"
       run_once: true
 
 - name: Export the credentials and the env files

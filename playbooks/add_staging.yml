@@ -4,7 +4,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_reads_stack: true
+    preflight_reads_stack: true
 
 - name: Add the staging instance
   # As a manager, because only hosts have all of the inventory's variables.

@@ -4,10 +4,10 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_operation: adopt
-    survey_cluster: true
-    survey_credentials: true
-    survey_roles: [docker_engine]  # it names the engines that keep other settings
+    preflight_operation: adopt
+    preflight_cluster: true
+    preflight_credentials: true
+    preflight_roles: [docker_engine]  # it names the engines that keep other settings
 
 - name: Record the project as the owner
   hosts: "{{ 'owners_work' if 'owners_work' in groups else 'all:!all' }}"
@@ -28,8 +28,8 @@
         name: monsterstack.swarm.docker_engine
         tasks_from: install.yml
       vars:
-        docker_engine_host: "{{ survey_host }}"
-      when: not survey_host.python_libraries.values() | min
+        docker_engine_host: "{{ preflight_host }}"
+      when: not preflight_host.python_libraries.values() | min
 
 - name: Adopt the stack
   ansible.builtin.import_playbook: release.yml

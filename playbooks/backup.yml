@@ -4,9 +4,9 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_credentials: true
-    survey_stacks: true
-    survey_lock: cluster
+    preflight_credentials: true
+    preflight_stacks: true
+    preflight_lock: cluster
 
 - name: Create the encrypted backup
   hosts: managers:~(managers|workers)$
@@ -20,7 +20,7 @@
       archive_folder: "{{ __run.folders.backups }}"
       archive_credentials_dir: "{{ credentials_folder }}"
       archive_keys: "{{ __backup_keys }}"
-      archive_cluster: "{{ survey_plan }}"
+      archive_cluster: "{{ preflight_plan }}"
       archive_stacks: "{{ __inputs_all | list }}"
       archive_state: "{{ only is not defined }}"
       archive_volumes: "{{ ([{'name': 'registry_data', 'service': 'registry'}] if __run.managed_registry

@@ -4,14 +4,14 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_skip_unreachable: true
-    survey_cluster: true
-    survey_operation: rolling_update
-    survey_credentials: true
-    survey_release: true
+    preflight_skip_unreachable: true
+    preflight_cluster: true
+    preflight_operation: rolling_update
+    preflight_credentials: true
+    preflight_release: true
     release_pull: "{{ tag is not defined }}"
-    survey_started: true
-    survey_routes: true
+    preflight_started: true
+    preflight_routes: true
 
 - name: Record the project as the owner
   hosts: "{{ 'owners_work' if 'owners_work' in groups else 'all:!all' }}"
@@ -49,8 +49,8 @@
     - name: Write the stack's before and after commands
       monsterstack.swarm._text_files:
         folders: {/etc/swarm-backup/stacks: "0700"}
-        secrets: "{{ {'/etc/swarm-backup/stacks/' ~ item ~ '.json': survey_backup_commands[inventory_hostname][item]} }}"
-      loop: "{{ survey_backup_commands[inventory_hostname] | list }}"
+        secrets: "{{ {'/etc/swarm-backup/stacks/' ~ item ~ '.json': preflight_backup_commands[inventory_hostname][item]} }}"
+      loop: "{{ preflight_backup_commands[inventory_hostname] | list }}"
 
 - name: Report on the certificates
   hosts: "{{ 'edge_names_work' if 'edge_names_work' in groups

@@ -18,7 +18,7 @@
         services: true
         scan_within: 15
         scan_ended: true
-      register: survey_host
+      register: preflight_host
 
     - name: Read the swarm from every manager
       monsterstack.swarm._swarm_info:
@@ -28,26 +28,26 @@
         topology: true
       register: __swarm_status
       # An unresponsive engine would only time out again.
-      when: inventory_hostname in __managers and survey_host.engine.running
+      when: inventory_hostname in __managers and preflight_host.engine.running
 
     - name: Test the registry logins
       monsterstack.swarm._registry_login_info:
         logins: "{{ __registries_tried }}"
       register: __registry_logins
-      when: inventory_hostname in __managers and survey_host.engine.running and __registries_tried | length > 0
+      when: inventory_hostname in __managers and preflight_host.engine.running and __registries_tried | length > 0
 
     - name: Test the shared storage
       monsterstack.swarm._volume_probe:
         writes: [{place: shared, path: /mnt/shared, read_only: false}]
       register: __shared_writes
-      when: "'/etc/systemd/system/mnt-shared.mount' in survey_host.files | default({})"
+      when: "'/etc/systemd/system/mnt-shared.mount' in preflight_host.files | default({})"
 
     - name: Test the network and the node
       ansible.builtin.import_role:
         name: monsterstack.swarm.swarm
         tasks_from: checkup.yml
       vars:
-        swarm_host_info: "{{ survey_host }}"
+        swarm_host_info: "{{ preflight_host }}"
         swarm_managers: "{{ __managers }}"
         swarm_node_addresses: "{{ hostvars | monsterstack.swarm._node_addresses(__nodes) }}"
 

@@ -4,7 +4,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_operation: exec
+    preflight_operation: exec
 
 - name: Find the service's tasks
   hosts: managers:~(managers|workers)$:localhost

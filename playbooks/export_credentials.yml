@@ -10,7 +10,7 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   vars:
-    survey_stacks: true
+    preflight_stacks: true
   tasks:
     - name: Write the vault file
       monsterstack.swarm._credentials_export:

@@ -3,7 +3,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_operation: help
+    preflight_operation: help
 
 - name: Explain the playbooks
   hosts: localhost

@@ -1,7 +1,7 @@
 ---
 # One node after the other of those in the group wants_turn: its work moved off, something done, its
 # work given back. The first failure ends it, with the node put back where that is possible.
-# The survey has locked the cluster.
+# The preflight has locked the cluster.
 - name: Select the nodes to maintain
   hosts: "{{ 'managers:~(managers|workers)$' if 'wants_turn' in groups else 'all:!all' }}"
   become: true
@@ -10,7 +10,7 @@
   tasks:
     - name: Order the nodes
       ansible.builtin.include_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: turns.yml
 
 - name: Maintain one node at a time
@@ -21,12 +21,12 @@
   any_errors_fatal: true
   vars_files: [vars/common.yml]
   vars:
-    __through: "{{ ([survey_plan.primary] + (__managers | select('in', survey_plan.already)))
+    __through: "{{ ([preflight_plan.primary] + (__managers | select('in', preflight_plan.already)))
       | reject('equalto', inventory_hostname) | first | default(inventory_hostname) }}"
     __own_addresses: "{{ (hostvars | monsterstack.swarm._node_addresses([inventory_hostname], known_to=__run.asked_by)).values() | list }}"
     # The next node's probe comes through this one, so without a smoke test the probe's own page has to respond first.
     __checks: "{{ __inputs.smoke[:1] or ([{'name': 'the probe', 'path': '/'} | combine(__inputs.probe)] if __inputs.probe is not none else []) }}"
-    __has_page: "{{ hostvars[__through].survey_host.stacks[__stack] is defined and __stack not in __cluster.stopped }}"
+    __has_page: "{{ hostvars[__through].preflight_host.stacks[__stack] is defined and __stack not in __cluster.stopped }}"
   pre_tasks:
     - name: Save a copy of the data outside volumes
       monsterstack.swarm._container_save:
@@ -34,7 +34,7 @@
     - role: monsterstack.swarm.node_turn
       # maintenance.yml alone takes the word `do`; site.yml comes here with engines that get new settings.
       node_turn_do: "{{ [__run.here, do | expanduser] | path_join if do | default('') is search('[.]ya?ml$') else do | default('engine') }}"
-      node_turn_id: "{{ survey_plan.node_ids[inventory_hostname] }}"
+      node_turn_id: "{{ preflight_plan.node_ids[inventory_hostname] }}"
       node_turn_through: "{{ __through }}"
       node_turn_force: "{{ __force }}"
       node_turn_probe: "{{ __endpoint.wanted_probe | monsterstack.swarm._probe_part(inventory_hostname, without=__own_addresses) }}"

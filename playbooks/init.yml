@@ -4,7 +4,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_operation: init
+    preflight_operation: init
 
 - name: Create a project
   hosts: localhost
@@ -16,11 +16,11 @@
         stack: "{{ stack | default(omit) }}"
         collection_url: "{{ collection_url | default(omit) }}"
         # An existing project's inventory has `domain` too, so only extra variables count.
-        host: "{{ host if 'host' in survey_command_line.typed else omit }}"
-        domain: "{{ domain if 'domain' in survey_command_line.typed else omit }}"
-        email: "{{ email if 'email' in survey_command_line.typed else omit }}"
-        service: "{{ service if 'service' in survey_command_line.typed else omit }}"
-        port: "{{ http_port if 'http_port' in survey_command_line.typed else omit }}"
-        expose: "{{ expose if 'expose' in survey_command_line.typed else omit }}"
-        compose_file: "{{ compose_file if 'compose_file' in survey_command_line.typed else omit }}"
-        pipeline: "{{ pipeline if 'pipeline' in survey_command_line.typed else omit }}"
+        host: "{{ host if 'host' in preflight_command_line.typed else omit }}"
+        domain: "{{ domain if 'domain' in preflight_command_line.typed else omit }}"
+        email: "{{ email if 'email' in preflight_command_line.typed else omit }}"
+        service: "{{ service if 'service' in preflight_command_line.typed else omit }}"
+        port: "{{ http_port if 'http_port' in preflight_command_line.typed else omit }}"
+        expose: "{{ expose if 'expose' in preflight_command_line.typed else omit }}"
+        compose_file: "{{ compose_file if 'compose_file' in preflight_command_line.typed else omit }}"
+        pipeline: "{{ pipeline if 'pipeline' in preflight_command_line.typed else omit }}"

@@ -3,7 +3,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_operation: jobs
+    preflight_operation: jobs
 
 - name: Work through a manager that has a quorum
   hosts: managers

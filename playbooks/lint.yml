@@ -4,12 +4,12 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_skip_unreachable: true
-    survey_credentials: true
-    survey_cluster: "{{ not offline | default(true) | bool }}"
-    survey_lint: true  # what the preflight would refuse is a finding among others here
+    preflight_skip_unreachable: true
+    preflight_credentials: true
+    preflight_cluster: "{{ not offline | default(true) | bool }}"
+    preflight_lint: true  # what the preflight would refuse is a finding among others here
     # Without the key of a cluster: the hosts may not be there yet, and the names of secrets could not be compared.
-    survey_offline: "{{ offline | default(secret_key is undefined and (__run.folders.stored_credentials ~ '/secret_key') is not file) | bool }}"
+    preflight_offline: "{{ offline | default(secret_key is undefined and (__run.folders.stored_credentials ~ '/secret_key') is not file) | bool }}"
 
 - name: Lint the stack on the cluster
   ansible.builtin.import_playbook: release.yml

@@ -4,7 +4,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_operation: logs
+    preflight_operation: logs
 
 - name: Read the logs on every node
   hosts: managers:~(managers|workers)$:localhost

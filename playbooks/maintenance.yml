@@ -4,10 +4,10 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_from_record: true
-    survey_turns: true
-    survey_operation: maintenance
-    survey_lock: cluster
+    preflight_from_record: true
+    preflight_turns: true
+    preflight_operation: maintenance
+    preflight_lock: cluster
 
 - name: Find the nodes that need maintenance
   hosts: managers:~(managers|workers)$
@@ -20,8 +20,8 @@
     __selections: {engine: changes.yml, upgrade: upgrades.yml, patch: patches.yml}
     __wanted: "{{ inventory_hostname in (__run.named_nodes or __present) }}"
     # Work on it was begun and never ended: packages may be new already, and the programs that run old.
-    __begun: "{{ hostvars[survey_plan.primary].survey_host.swarm.nodes | selectattr('id', 'equalto',
-      survey_plan.node_ids[inventory_hostname] | default('')) | map(attribute='labels')
+    __begun: "{{ hostvars[preflight_plan.primary].preflight_host.swarm.nodes | selectattr('id', 'equalto',
+      preflight_plan.node_ids[inventory_hostname] | default('')) | map(attribute='labels')
       | select('contains', 'monsterstack.swarm.maintenance') | length > 0 }}"
   tasks:
     - name: Select the nodes with new engine settings or packages
@@ -29,7 +29,7 @@
         name: monsterstack.swarm.docker_engine
         tasks_from: "{{ __selections[do] | default('changes.yml') }}"
       vars:
-        docker_engine_host: "{{ survey_host }}"
+        docker_engine_host: "{{ preflight_host }}"
         docker_engine_mtu: "{{ __cluster.mtu }}"
         docker_engine_changes_group: wants_turn
         docker_engine_take_over: true

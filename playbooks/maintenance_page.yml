@@ -4,9 +4,9 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_skip_unreachable: true
-    survey_operation: maintenance_page
-    survey_cluster: true
+    preflight_skip_unreachable: true
+    preflight_operation: maintenance_page
+    preflight_cluster: true
 
 - name: Turn the maintenance page on or off
   hosts: swarm_primary

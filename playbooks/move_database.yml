@@ -4,8 +4,8 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_operation: move_database
-    survey_cluster: true
+    preflight_operation: move_database
+    preflight_cluster: true
 
 - name: Move the database
   hosts: swarm_primary

@@ -4,10 +4,10 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_from_record: true
-    survey_operation: node_remove
-    survey_remove: true
-    survey_lock: cluster
+    preflight_from_record: true
+    preflight_operation: node_remove
+    preflight_remove: true
+    preflight_lock: cluster
 
 - name: Remove the node
   hosts: swarm_primary
@@ -17,9 +17,9 @@
   vars:
     __leaving: "{{ __present | select('in', __run.named_nodes) | map('extract', __endpoint.addresses) }}"
     # As the swarm has them, so that everybody sees which machines these are.
-    __removed: "{% for one in survey_plan.remove %}{{ one.name }} ({{ one.called }}, node {{ one.id }}){{ '' if loop.last else ', ' }}{% else
+    __removed: "{% for one in preflight_plan.remove %}{{ one.name }} ({{ one.called }}, node {{ one.id }}){{ '' if loop.last else ', ' }}{% else
       %}{{ __run.named_nodes | join(', ') }}{% endfor %}"
-    __alive: "{{ survey_plan.remove | selectattr('alive') }}"
+    __alive: "{{ preflight_plan.remove | selectattr('alive') }}"
     __record: "{{ __held.record | default(__dead.record) }}"
   pre_tasks:
     - name: Find the dead nodes
@@ -78,7 +78,7 @@
         name: monsterstack.swarm.volume_backup
         tasks_from: remove.yml
       vars:
-        volume_backup_host_info: "{{ survey_host }}"
+        volume_backup_host_info: "{{ preflight_host }}"
 
 - name: Remove the timer of scheduled jobs from the removed node
   hosts: "{{ 'leaves_jobs' if 'leaves_jobs' in groups else 'all:!all' }}"

@@ -4,9 +4,9 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_operation: node_replace
-    survey_parts: [docker_engine, swarm, registry, shared_storage, virtual_address, images, stack, volume_backup]
-    survey_reads_stack: true
+    preflight_operation: node_replace
+    preflight_parts: [docker_engine, swarm, registry, shared_storage, virtual_address, images, stack, volume_backup]
+    preflight_reads_stack: true
 
 - name: Find the reinstalled machines
   hosts: managers:~(managers|workers)$
@@ -14,18 +14,18 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   vars:
-    survey_join: true
-    survey_stacks: true
-    survey_skip_unreachable: true  # site.yml reports such a host
+    preflight_join: true
+    preflight_stacks: true
+    preflight_skip_unreachable: true  # site.yml reports such a host
   tasks:
     - name: Validate the inventory before any host is contacted
       ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: controller.yml
 
     - name: Gather facts
       ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: look.yml
 
     - name: Find the earlier nodes
@@ -67,8 +67,8 @@
 - name: Apply the inventory with the new node
   ansible.builtin.import_playbook: site.yml
   vars:
-    survey_operation: node_replace
-    survey_replace: true
+    preflight_operation: node_replace
+    preflight_replace: true
 
 - name: Report on the replacement
   hosts: "{{ 'replaces_nodes' if 'replaces_nodes' in groups and not ansible_check_mode else 'all:!all' }}"

@@ -7,9 +7,9 @@
   tasks:
     - name: Validate the extra variables
       monsterstack.swarm._command_line:
-        tags: "{{ survey_parts | default([]) }}"
-        operation: "{{ survey_operation | default('') }}"
-        reads_stack: "{{ survey_reads_stack | default(false) }}"
-      register: survey_command_line
+        tags: "{{ preflight_parts | default([]) }}"
+        operation: "{{ preflight_operation | default('') }}"
+        reads_stack: "{{ preflight_reads_stack | default(false) }}"
+      register: preflight_command_line
       run_once: true
       tags: [always]

@@ -4,10 +4,10 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_operation: postgres
-    survey_skip_unreachable: true
-    survey_from_record: true
-    survey_cluster: true
+    preflight_operation: postgres
+    preflight_skip_unreachable: true
+    preflight_from_record: true
+    preflight_cluster: true
 
 - name: Work on PostgreSQL
   hosts: swarm_primary
@@ -25,4 +25,4 @@
           from_database: "{{ from_database | default(omit) }}"  # an earlier image rejects this key
           time: "{{ to_time | default('') | string }}"
           release: "{{ before_release | default(0) | int }}"
-          node: "{{ hostvars[node].survey_host.hostname | default(node) if node is defined else '' }}"
+          node: "{{ hostvars[node].preflight_host.hostname | default(node) if node is defined else '' }}"

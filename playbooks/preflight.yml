@@ -3,7 +3,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_reads_stack: true
+    preflight_reads_stack: true
 
 # On the controller, with the variables of the first node: the controller itself is in no group of the inventory.
 # A regular expression selects the workers, because Ansible warns of a plain name that the inventory lacks.
@@ -14,7 +14,7 @@
   tasks:
     - name: Validate the inventory before any host is contacted
       ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: controller.yml
         rolespec_validate: false  # it would be a task of each host; options.yml has validated the inputs
       tags: [always]
@@ -28,7 +28,7 @@
   tasks:
     - name: Check whether the node responds
       ansible.builtin.include_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: dead.yml
         apply:
           tags: [always]
@@ -43,7 +43,7 @@
   tasks:
     - name: Gather facts, validate the hosts and plan the run
       ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         rolespec_validate: false
       tags: [always]
 
@@ -55,7 +55,7 @@
   tasks:
     - name: Start and unlock the engines
       ansible.builtin.include_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: wake.yml
         apply:
           tags: [always]

@@ -3,7 +3,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_operation: probe
+    preflight_operation: probe
 
 - name: Find out whether the controller reaches every port
   hosts: localhost
@@ -27,10 +27,10 @@
   tasks:
     - name: Find the hosts that respond
       ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: look.yml
       vars:
-        survey_services: "{{ inventory_hostname in __managers }}"  # for ports in mode host
+        preflight_services: "{{ inventory_hostname in __managers }}"  # for ports in mode host
       when: __run.asked_from == 'host' or hostvars.localhost.__scanned.closed | default([]) | length > 0
 
     - name: Continue with the hosts that respond
@@ -42,8 +42,8 @@
   vars_files: [vars/common.yml]
   vars:
     # The first manager in a running swarm, if the nodes were examined above. Otherwise the controller.
-    __asking: "{{ __managers | map('extract', hostvars) | selectattr('survey_host.swarm.state', 'defined')
-      | selectattr('survey_host.swarm.state', 'equalto', 'active') | map(attribute='inventory_hostname') | first | default('localhost') }}"
+    __asking: "{{ __managers | map('extract', hostvars) | selectattr('preflight_host.swarm.state', 'defined')
+      | selectattr('preflight_host.swarm.state', 'equalto', 'active') | map(attribute='inventory_hostname') | first | default('localhost') }}"
   tasks:
     - name: Send requests until the time is over
       monsterstack.swarm._availability_probe:

@@ -3,10 +3,10 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_skip_unreachable: true
-    survey_from_record: true
-    survey_cluster: true
-    survey_lock: cluster
+    preflight_skip_unreachable: true
+    preflight_from_record: true
+    preflight_cluster: true
+    preflight_lock: cluster
 
 - name: Rebalance the tasks
   hosts: swarm_primary

@@ -5,8 +5,8 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_operation: recover
-    survey_reads_stack: true
+    preflight_operation: recover
+    preflight_reads_stack: true
 
 - name: Recover the project
   hosts: managers:~(managers|workers)$
@@ -18,7 +18,7 @@
     __manager: "{{ __managers[0] }}"
     __all_found: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, '__found'))) }}"
     __all_statuses: "{{ ansible_play_hosts | map('extract', hostvars, '__postgres_status') }}"
-    volume_backup_host_info: "{{ survey_host }}"
+    volume_backup_host_info: "{{ preflight_host }}"
     volume_backup_nodes: "{{ __nodes }}"
   module_defaults:
     monsterstack.swarm._recovery:
@@ -30,19 +30,19 @@
   tasks:
     - name: Validate the inventory before any host is contacted
       ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: controller.yml
 
     - name: Gather facts
       ansible.builtin.import_role: &look
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: look.yml
 
     - name: Read the progress of an earlier run
       monsterstack.swarm._recovery_state:
       check_mode: false  # it only reads
       register: __state
-      when: survey_host.recovery is defined
+      when: preflight_host.recovery is defined
 
     - name: Decide what is left to do
       monsterstack.swarm._recovery:
@@ -145,7 +145,7 @@
 
         - name: Let this swarm write to the repository
           monsterstack.swarm._volume_backup:
-            command: survey
+            command: preflight
             take_over: true
 
     - name: Restore and release the stacks

@@ -14,7 +14,7 @@
     # Some are expected to be dead here: the plan below names them.
     - name: Find the hosts that respond
       ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: answering.yml
 
 - name: Decide what can be recovered
@@ -44,18 +44,18 @@
         __plan: "{{ hostvars.localhost.__recovery }}"
       when: inventory_hostname in __plan.rejoin or (__plan.force and inventory_hostname == __plan.survivor)
   roles:
-    - role: monsterstack.swarm.recovery
-      recovery_manager: "{{ hostvars.localhost.__recovery.survivor }}"
-      recovery_force: "{{ hostvars.localhost.__recovery.force }}"
-      recovery_leave: "{{ hostvars.localhost.__recovery.rejoin }}"
-      recovery_managers: "{{ __managers }}"
-      recovery_workers: "{{ __workers }}"
-      recovery_credentials_dir: "{{ credentials_folder }}"
-      recovery_lock_wait: "{{ __lock_wait }}"
+    - role: monsterstack.swarm.recover_quorum
+      recover_quorum_manager: "{{ hostvars.localhost.__recovery.survivor }}"
+      recover_quorum_force: "{{ hostvars.localhost.__recovery.force }}"
+      recover_quorum_leave: "{{ hostvars.localhost.__recovery.rejoin }}"
+      recover_quorum_managers: "{{ __managers }}"
+      recover_quorum_workers: "{{ __workers }}"
+      recover_quorum_credentials_dir: "{{ credentials_folder }}"
+      recover_quorum_lock_wait: "{{ __lock_wait }}"
   post_tasks:
     - name: Print the recovered cluster
       monsterstack.swarm.say:
-        lines: "{{ ['The swarm ' ~ recovery_plan.cluster_id ~ ' has a quorum again: ' ~ (ansible_play_hosts | select('in', __managers) | join(', ')) ~ '.']
-          + (recovery_twins.removed | map(attribute='id') | map('regex_replace', '^', 'removed the dead entry '))
+        lines: "{{ ['The swarm ' ~ recover_quorum_plan.cluster_id ~ ' has a quorum again: ' ~ (ansible_play_hosts | select('in', __managers) | join(', ')) ~ '.']
+          + (recover_quorum_twins.removed | map(attribute='id') | map('regex_replace', '^', 'removed the dead entry '))
           + hostvars.localhost.__recovery.notices }}"
       run_once: true

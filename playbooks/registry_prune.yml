@@ -3,9 +3,9 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_from_record: true
-    survey_cluster: true
-    survey_lock: cluster  # no release pushes meanwhile
+    preflight_from_record: true
+    preflight_cluster: true
+    preflight_lock: cluster  # no release pushes meanwhile
 
 - name: Prune the registry
   hosts: managers
@@ -24,7 +24,7 @@
       monsterstack.swarm._stack_lock:
         scope: cluster
         state: released
-      delegate_to: "{{ survey_plan.primary }}"
+      delegate_to: "{{ preflight_plan.primary }}"
       run_once: true
 
     - name: Fail if no manager runs the registry

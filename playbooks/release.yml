@@ -39,7 +39,7 @@
     stack_name: "{{ __stack }}"
     stack_resolved_config: "{{ lookup('monsterstack.swarm._context', 'stack_config') }}"
     # The cluster's state is no part of the configuration.
-    stack_host_info: "{{ survey_host }}"
+    stack_host_info: "{{ preflight_host }}"
     stack_running: "{{ __stack_running }}"
     # These may hold secrets, so only the tasks that need them evaluate them.
     stack_secrets: "{{ __stack_secrets }}"

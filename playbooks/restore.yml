@@ -30,8 +30,8 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_restore: true
-    survey_unlock: true
+    preflight_restore: true
+    preflight_unlock: true
 
 - name: Plan the restore
   hosts: managers:~(managers|workers)$
@@ -41,7 +41,7 @@
   roles:
     - <<: *archive
       archive_step: plan
-      archive_host_info: "{{ survey_host }}"
+      archive_host_info: "{{ preflight_host }}"
       archive_without: "{{ without | default('') | string | split(',') | map('trim') | reject('equalto', '') }}"
       archive_aside: "{{ aside | default(false) | bool }}"
 
@@ -61,7 +61,7 @@
       guard_work: nothing.yml
     # Those of a node that is in a swarm already are site.yml's, one after the other and without work.
     - role: monsterstack.swarm.docker_engine
-      docker_engine_host: "{{ survey_host }}"
+      docker_engine_host: "{{ preflight_host }}"
       docker_engine_builds: "{{ inventory_hostname in __cluster.builders }}"
       docker_engine_mtu: "{{ __cluster.mtu }}"
       docker_engine_firewall_nodes: "{{ __cluster.all_addresses }}"
@@ -69,7 +69,7 @@
       docker_engine_firewall_node_ports: "{{ __run.node_ports }}"
       docker_engine_ports_required: false
       docker_engine_firewall_peer_ports: "{{ __cluster.storage_ports[inventory_hostname] }}"
-      when: not survey_host.engine.running or survey_host.swarm.state == 'inactive'
+      when: not preflight_host.engine.running or preflight_host.swarm.state == 'inactive'
     - <<: *archive
       archive_step: restore
 
@@ -80,18 +80,18 @@
   any_errors_fatal: true
   vars_files: [vars/common.yml]
   roles:
-    - role: monsterstack.swarm.recovery
-      recovery_manager: "{{ archive_plan.target }}"
-      recovery_force: "{{ archive_plan.force }}"
-      recovery_managers: "{{ __managers }}"
-      recovery_workers: "{{ __workers }}"
+    - role: monsterstack.swarm.recover_quorum
+      recover_quorum_manager: "{{ archive_plan.target }}"
+      recover_quorum_force: "{{ archive_plan.force }}"
+      recover_quorum_managers: "{{ __managers }}"
+      recover_quorum_workers: "{{ __workers }}"
       # A label that nobody carries goes where its volume was put; site.yml looks after the others.
-      recovery_pins: "{{ archive_plan.pins }}"
-      recovery_credentials_dir: "{{ credentials_folder }}"
-      recovery_lock_wait: "{{ __lock_wait }}"
-      recovery_keep_lock: true
+      recover_quorum_pins: "{{ archive_plan.pins }}"
+      recover_quorum_credentials_dir: "{{ credentials_folder }}"
+      recover_quorum_lock_wait: "{{ __lock_wait }}"
+      recover_quorum_keep_lock: true
 
 - name: Apply the inventory
   ansible.builtin.import_playbook: site.yml
   vars:
-    survey_recovers: true
+    preflight_recovers: true

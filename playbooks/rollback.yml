@@ -4,12 +4,12 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_skip_unreachable: true
-    survey_cluster: true
-    survey_from_record: true
-    survey_credentials: true
-    survey_release: true
-    survey_started: true
+    preflight_skip_unreachable: true
+    preflight_cluster: true
+    preflight_from_record: true
+    preflight_credentials: true
+    preflight_release: true
+    preflight_started: true
 
 # Chosen under the stack's lock, so that nobody else comes between; what is not recorded is refused there.
 - name: Deploy the earlier release

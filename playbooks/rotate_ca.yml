@@ -4,9 +4,9 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_from_record: true
-    survey_cluster: true
-    survey_lock: cluster
+    preflight_from_record: true
+    preflight_cluster: true
+    preflight_lock: cluster
 
 - name: Replace the swarm's CA
   hosts: swarm_primary

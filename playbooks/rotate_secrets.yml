@@ -6,10 +6,10 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_skip_unreachable: true
-    survey_credentials: true
-    survey_release: true
-    survey_started: true
+    preflight_skip_unreachable: true
+    preflight_credentials: true
+    preflight_release: true
+    preflight_started: true
 
 - name: Generate the new secrets
   hosts: swarm_primary
@@ -27,7 +27,7 @@
       guard_stack: "{{ __stack }}"
       guard_lock_wait: "{{ __lock_wait }}"
       guard_keep: true
-      guard_prepare: {name: monsterstack.swarm.survey, tasks_from: inputs.yml}
+      guard_prepare: {name: monsterstack.swarm.preflight, tasks_from: inputs.yml}
       guard_work: "{{ playbook_dir }}/tasks/new_values.yml"
 
 - name: Deploy the new secrets while the old ones stay valid

@@ -3,12 +3,12 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_skip_unreachable: true
-    survey_cluster: true
-    survey_operation: scale
-    survey_credentials: true
-    survey_release: true
-    survey_started: true
+    preflight_skip_unreachable: true
+    preflight_cluster: true
+    preflight_operation: scale
+    preflight_credentials: true
+    preflight_release: true
+    preflight_started: true
     release_scaled: true
 
 - name: Scale the services

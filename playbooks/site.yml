@@ -3,17 +3,17 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_parts: [docker_engine, swarm, registry, shared_storage, virtual_address, images, stack, volume_backup]
-    survey_start: true  # engines that are stopped are started
-    survey_stacks: true
-    survey_credentials: true
-    survey_release: true
-    survey_unlock: true  # managers that restarted and wait for their key get it
-    survey_join: true
-    survey_roles: [docker_engine, swarm, registry, shared_storage, virtual_address, volume_backup]
-    survey_skip_unreachable: true  # only where the tags select none of these roles
-    survey_lock: changes
-    survey_routes: true
+    preflight_parts: [docker_engine, swarm, registry, shared_storage, virtual_address, images, stack, volume_backup]
+    preflight_start: true  # engines that are stopped are started
+    preflight_stacks: true
+    preflight_credentials: true
+    preflight_release: true
+    preflight_unlock: true  # managers that restarted and wait for their key get it
+    preflight_join: true
+    preflight_roles: [docker_engine, swarm, registry, shared_storage, virtual_address, volume_backup]
+    preflight_skip_unreachable: true  # only where the tags select none of these roles
+    preflight_lock: changes
+    preflight_routes: true
 
 - name: Check each of several stacks
   hosts: "{{ 'several_stacks' if 'several_stacks' in groups else 'all:!all' }}"
@@ -23,13 +23,13 @@
   tasks:
     - name: Validate the stack
       ansible.builtin.include_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: each_stack.yml
         apply:
           tags: [always]
       vars:
-        survey_credentials: true
-        survey_release: true
+        preflight_credentials: true
+        preflight_release: true
       tags: [always]
 
 - name: Record the project as the owner
@@ -41,7 +41,7 @@
     - name: Store the records
       ansible.builtin.import_tasks: tasks/owners.yml
 
-# The survey has filled the groups of the plays below: without work they have no hosts.
+# The preflight has filled the groups of the plays below: without work they have no hosts.
 - name: Reconfigure running engines, one drained node at a time
   ansible.builtin.import_playbook: in_turn.yml
   tags: [docker_engine]
@@ -55,7 +55,7 @@
   pre_tasks:
     - name: Leave out the unreachable host
       ansible.builtin.meta: end_host
-      when: survey_host.left_out is defined
+      when: preflight_host.left_out is defined
       tags: [always]
 
     # A drain, or another label or role, makes Swarm move tasks.
@@ -64,11 +64,11 @@
         node_changes:
           specs: "{{ __cluster.specs }}"
           purge_labels: "{{ swarm_purge_labels | default(false) | bool }}"
-          protected: "{{ survey_plan.data_labels | default([]) }}"
+          protected: "{{ preflight_plan.data_labels | default([]) }}"
           managers: "{{ __managers }}"
       register: __protected
       run_once: true
-      when: survey_plan.exists
+      when: preflight_plan.exists
       tags: [swarm]
 
     - name: Save a copy of the data
@@ -88,7 +88,7 @@
       delegate_to: localhost
       become: false
       run_once: true
-      when: not survey_plan.exists and not ansible_check_mode
+      when: not preflight_plan.exists and not ansible_check_mode
       tags: [swarm]
 
     # This reads every host's facts, so evaluating it on each host would take quadratic time.
@@ -101,68 +101,68 @@
     # The callback `concise` prints a heading at the first task with each of these tags.
     - name: List the phases of a first run
       ansible.builtin.set_fact:
-        __phases: "{{ (['docker_engine', 'swarm', 'registry', 'stack'] + survey_work.work | default({}) | list)
+        __phases: "{{ (['docker_engine', 'swarm', 'registry', 'stack'] + preflight_work.work | default({}) | list)
           | reject('in', ansible_skip_tags) | list }}"
       run_once: true
-      when: not survey_plan.exists and not ansible_check_mode and 'all' in ansible_run_tags
+      when: not preflight_plan.exists and not ansible_check_mode and 'all' in ansible_run_tags
       tags: [always]
   roles:
     - role: monsterstack.swarm.docker_engine
       tags: [docker_engine]
-      docker_engine_host: "{{ survey_host }}"
+      docker_engine_host: "{{ preflight_host }}"
       docker_engine_builds: "{{ inventory_hostname in __cluster.builders }}"
       docker_engine_mtu: "{{ __cluster.mtu }}"
       docker_engine_firewall_nodes: "{{ __cluster.all_addresses }}"
       docker_engine_firewall_data_port: "{{ __cluster.data_port }}"
       docker_engine_firewall_node_ports: "{{ __run.node_ports }}"
-      docker_engine_ports_required: "{{ 'swarm-ports' not in __run.skipped and not survey_recovers | default(false) }}"
+      docker_engine_ports_required: "{{ 'swarm-ports' not in __run.skipped and not preflight_recovers | default(false) }}"
       docker_engine_firewall_peer_ports: "{{ __cluster.storage_ports[inventory_hostname] }}"
     - role: monsterstack.swarm.swarm
       tags: [swarm]
       swarm_credentials_dir: "{{ credentials_folder }}"
-      swarm_plan: "{{ survey_plan }}"
+      swarm_plan: "{{ preflight_plan }}"
       swarm_node_addresses: "{{ __node_addresses }}"
-      swarm_listed: "{{ hostvars[survey_plan.primary].survey_host.swarm.nodes | default([]) }}"
+      swarm_listed: "{{ hostvars[preflight_plan.primary].preflight_host.swarm.nodes | default([]) }}"
       swarm_nodes: "{{ __cluster.specs }}"
-      swarm_host_info: "{{ survey_host }}"
+      swarm_host_info: "{{ preflight_host }}"
       swarm_managers: "{{ __managers }}"
-      swarm_needs_esp: "{{ groups['several_stacks'] | default([survey_plan.primary]) | map('extract', hostvars, ['survey_fits', 'encrypted'])
+      swarm_needs_esp: "{{ groups['several_stacks'] | default([preflight_plan.primary]) | map('extract', hostvars, ['preflight_fits', 'encrypted'])
         | select('true') | length > 0 }}"
       swarm_force: "{{ __force }}"
     - role: monsterstack.swarm.registry
       tags: [registry]
       registry_credentials_dir: "{{ credentials_folder }}"
       registry_secret_key: "{{ __secret_key }}"
-      registry_host_info: "{{ survey_host }}"
-      registry_manager: "{{ survey_plan.primary }}"
+      registry_host_info: "{{ preflight_host }}"
+      registry_manager: "{{ preflight_plan.primary }}"
       registry_nodes: "{{ __managers }}"
   post_tasks:
     - name: Link the credentials to the new cluster
       ansible.builtin.include_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: note.yml
         apply:
           tags: [swarm]
       when:
-        - not survey_plan.exists
-        - inventory_hostname == survey_plan.primary
+        - not preflight_plan.exists
+        - inventory_hostname == preflight_plan.primary
         - not ansible_check_mode
       tags: [swarm]
 
     - name: Find the images that new or relabelled nodes may run
       ansible.builtin.include_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: changed_nodes.yml
         apply:
           tags: [stack]
-      when: inventory_hostname == survey_plan.primary and survey_host.releases | default({}) | length > 0 and not ansible_check_mode
+      when: inventory_hostname == preflight_plan.primary and preflight_host.releases | default({}) | length > 0 and not ansible_check_mode
       tags: [stack]
 
     - name: Unlock the cluster
       monsterstack.swarm._stack_lock:
         scope: cluster
         state: released
-      delegate_to: "{{ survey_plan.primary | default(inventory_hostname, true) }}"
+      delegate_to: "{{ preflight_plan.primary | default(inventory_hostname, true) }}"
       run_once: true
       tags: [always]
 
@@ -176,7 +176,7 @@
     - role: monsterstack.swarm.shared_storage
       tags: [shared_storage]
       shared_storage_nodes: "{{ hostvars | monsterstack.swarm._node_addresses(__nodes, known_to='nodes') }}"
-      shared_storage_host_info: "{{ survey_host | default({}) }}"
+      shared_storage_host_info: "{{ preflight_host | default({}) }}"
       shared_storage_force: "{{ 'shared-storage' in __run.skipped }}"
 
 - name: Set up the virtual IP
@@ -188,7 +188,7 @@
     - role: monsterstack.swarm.virtual_address
       tags: [virtual_address]
       virtual_address_addresses: "{{ __virtual_addresses }}"
-      virtual_address_host_info: "{{ survey_host }}"
+      virtual_address_host_info: "{{ preflight_host }}"
       virtual_address_nodes: "{{ __cluster.edge_addresses }}"
 
 - name: Prepare PostgreSQL
@@ -201,7 +201,7 @@
   tasks:
     - name: Find or create PostgreSQL's data
       ansible.builtin.include_tasks: tasks/postgres_seed.yml
-      when: survey_host.left_out is not defined and (survey_host.engine.running or not ansible_check_mode)
+      when: preflight_host.left_out is not defined and (preflight_host.engine.running or not ansible_check_mode)
 
 - name: Give the edge the stack's new host names
   hosts: "{{ 'edge_names_work' if 'edge_names_work' in groups else 'all:!all' }}"
@@ -216,8 +216,8 @@
 
 # docker_login rewrites config.json in place. After this play no stack finds a login there that is out of date.
 - name: Log in before the stacks are released side by side
-  hosts: "{{ 'swarm_primary' if 'several_stacks' in groups and hostvars[groups['several_stacks'][0]].survey_together.independent | default(false)
-    and groups['several_stacks'] | map('extract', hostvars) | map(attribute='survey_fits.traits.needs_login', default=false)
+  hosts: "{{ 'swarm_primary' if 'several_stacks' in groups and hostvars[groups['several_stacks'][0]].preflight_together.independent | default(false)
+    and groups['several_stacks'] | map('extract', hostvars) | map(attribute='preflight_fits.traits.needs_login', default=false)
     | select | list | length > 1 else 'all:!all' }}"
   become: true
   gather_facts: false
@@ -252,7 +252,7 @@
   tasks:
     - name: Read each node's commands
       monsterstack.swarm._guest_commands:
-        stacks: "{{ survey_guest_commands }}"
+        stacks: "{{ preflight_guest_commands }}"
       register: __guests
       no_log: true
 
@@ -271,7 +271,7 @@
   roles:
     - role: monsterstack.swarm.volume_backup
       tags: [volume_backup]
-      volume_backup_host_info: "{{ survey_host }}"
+      volume_backup_host_info: "{{ preflight_host }}"
       volume_backup_nodes: "{{ __nodes }}"
       volume_backup_stacks: "{{ __cluster.backups }}"
 
@@ -283,13 +283,13 @@
   tasks:
     - name: Leave out hosts without scheduled backups, and unreachable ones
       ansible.builtin.meta: end_host
-      when: not volume_backup_repository | default('') or 'engine' not in survey_host | default({})
+      when: not volume_backup_repository | default('') or 'engine' not in preflight_host | default({})
       tags: [always]
 
     - name: Find what the backups leave out
       monsterstack.swarm._volume_backup:
-        command: survey
-        take_over: "{{ data | default('') == 'lost' and not survey_replace | default(false) }}"  # not for node_replace.yml
+        command: preflight
+        take_over: "{{ data | default('') == 'lost' and not preflight_replace | default(false) }}"  # not for node_replace.yml
         include: "{{ volume_backup_include | default([], true) }}"
         exclude: "{{ volume_backup_exclude | default([], true) }}"
       register: __surveyed
@@ -312,7 +312,7 @@
     # Unlike a condition on the next task, this leaves no skipped task in a no-op run.
     - name: End here without new names or orders
       ansible.builtin.meta: end_host
-      when: survey_new_hosts | default([]) | length == 0 and lookup('monsterstack.swarm._edge_names', 'first_orders') | length == 0
+      when: preflight_new_hosts | default([]) | length == 0 and lookup('monsterstack.swarm._edge_names', 'first_orders') | length == 0
 
     - name: Wait for the certificates, and print the new URLs
       ansible.builtin.include_tasks: tasks/certificates.yml
@@ -333,7 +333,7 @@
           stack {{ one.stack }}: {{ __unreleased }}
           {% endif %}
           {% endfor %}
-        __unreleased: "{{ 'it would be released once the cluster exists' if ansible_check_mode and not survey_plan.exists
+        __unreleased: "{{ 'it would be released once the cluster exists' if ansible_check_mode and not preflight_plan.exists
           else 'failed' }}"
       tags: [stack]
 

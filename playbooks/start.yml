@@ -3,10 +3,10 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_resumes: true
-    survey_skip_unreachable: true
-    survey_from_record: true
-    survey_cluster: true
+    preflight_resumes: true
+    preflight_skip_unreachable: true
+    preflight_from_record: true
+    preflight_cluster: true
 
 - name: Start the stack
   hosts: swarm_primary
@@ -25,4 +25,4 @@
     - name: Turn off the maintenance page of an interrupted move of a database
       monsterstack.swarm._database_reopen:
         stack: "{{ __stack }}"
-      when: __stack in survey_host.move_pages | default([])
+      when: __stack in preflight_host.move_pages | default([])

@@ -3,9 +3,9 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_skip_unreachable: true
-    survey_from_record: true
-    survey_cluster: true
+    preflight_skip_unreachable: true
+    preflight_from_record: true
+    preflight_cluster: true
 
 - name: Stop the stack
   hosts: swarm_primary

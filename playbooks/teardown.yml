@@ -3,12 +3,12 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_from_record: true
-    survey_operation: teardown
-    survey_ending: true  # what only the swarm knows does not go with it
-    survey_skip_unreachable: "{{ not swarm | default(false) | bool }}"  # every node has to leave the swarm
+    preflight_from_record: true
+    preflight_operation: teardown
+    preflight_ending: true  # what only the swarm knows does not go with it
+    preflight_skip_unreachable: "{{ not swarm | default(false) | bool }}"  # every node has to leave the swarm
     # The swarm goes with all stacks that are in it.
-    survey_lock: "{{ 'cluster' if swarm | default(false) | bool else '' }}"
+    preflight_lock: "{{ 'cluster' if swarm | default(false) | bool else '' }}"
 
 - name: Remove the stack
   hosts: swarm_primary
@@ -19,7 +19,7 @@
     monsterstack.swarm._stack_absent:
       keep_secrets: "{{ __inputs.unread != '' }}"  # only the definition says which of them exist nowhere else
       # A node that was down during an earlier teardown still has that stack's images.
-      built: "{{ __nodes | map('extract', hostvars, ['survey_host', 'sources']) | select('defined') | combine | list }}"
+      built: "{{ __nodes | map('extract', hostvars, ['preflight_host', 'sources']) | select('defined') | combine | list }}"
   pre_tasks:
     - name: Protect the data outside volumes
       monsterstack.swarm._container_data:
@@ -56,11 +56,11 @@
     # One without an engine, or with a stopped one, keeps nobody from the rest: the last play names it.
     __leaves: "{{ swarm | default(false) | bool and stack_volumes_removed is not skipped }}"
     __removed: "{{ hostvars[groups['swarm_primary'][0]].stack_removed | default({}) if groups['swarm_primary'] | default([]) else {} }}"
-    __has_address: "{{ (survey_host | default({})).files['/etc/monsterstack-swarm-address'] is defined }}"
+    __has_address: "{{ (preflight_host | default({})).files['/etc/monsterstack-swarm-address'] is defined }}"
   pre_tasks:
     - name: Leave out the unreachable host
       ansible.builtin.meta: end_host
-      when: survey_host.left_out is defined
+      when: preflight_host.left_out is defined
   tasks:
     - name: Remove the stack's data from this node
       ansible.builtin.import_role:
@@ -68,10 +68,10 @@
         tasks_from: remove_data.yml
       module_defaults:
         monsterstack.swarm._stack_absent:
-          images: "{{ [] if swarm | default(false) | bool else __removed.unused | default([]) | select('in', survey_host.images | default([])) }}"
+          images: "{{ [] if swarm | default(false) | bool else __removed.unused | default([]) | select('in', preflight_host.images | default([])) }}"
       vars:
         stack_name: "{{ __stack }}"
-        stack_host_info: "{{ survey_host | default({}) }}"
+        stack_host_info: "{{ preflight_host | default({}) }}"
         # The play before is passed over where no manager was found, and every refusal stands in it.
         stack_gone: "{{ groups['swarm_primary'] | default([]) | map('extract', hostvars) | selectattr('stack_removed.removed', 'defined') | length == 1 }}"
         stack_keep_volumes: "{{ not volumes | default(false) | bool }}"
@@ -84,7 +84,7 @@
         remove: "{{ false if 'guest_project' in groups else registry_auto_prune | default(omit) }}"
       when:
         - not swarm | default(false) | bool and stack_volumes_removed.left is defined
-        - "'registry_data' in survey_host.volumes | default([], true)"
+        - "'registry_data' in preflight_host.volumes | default([], true)"
         - __run.managed_registry and __removed.retired | default([]) | length > 0
 
     - name: End here if the swarm stays
@@ -102,7 +102,7 @@
       ansible.builtin.include_role:
         name: monsterstack.swarm.scheduled_jobs
         tasks_from: remove.yml
-      when: __leaves and survey_host.job_timer | default(none) is not none
+      when: __leaves and preflight_host.job_timer | default(none) is not none
 
     - name: Leave the swarm
       community.docker.docker_swarm:
@@ -150,9 +150,9 @@
           Run the same command again when every node responds.
       vars:
         __hosts: "{{ __nodes | map('extract', hostvars) }}"
-        __unreachable: "{{ (__hosts | selectattr('survey_host.left_out', 'defined') + __hosts | selectattr('stack_volumes_removed.left_out', 'defined'))
+        __unreachable: "{{ (__hosts | selectattr('preflight_host.left_out', 'defined') + __hosts | selectattr('stack_volumes_removed.left_out', 'defined'))
           | map(attribute='inventory_hostname') }}"
-        __cleaned: "{{ __hosts | selectattr('stack_volumes_removed.left', 'defined') | map(attribute='survey_host.swarm.node_id') }}"
+        __cleaned: "{{ __hosts | selectattr('stack_volumes_removed.left', 'defined') | map(attribute='preflight_host.swarm.node_id') }}"
       when:
         - volumes | default(false) | bool and __unreachable | length > 0
         # Once the services are gone, only the stack file says whether there were volumes.

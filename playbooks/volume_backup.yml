@@ -4,7 +4,7 @@
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml
   vars:
-    survey_operation: volume_backup
+    preflight_operation: volume_backup
 
 - name: Run the job
   hosts: managers:~(managers|workers)$

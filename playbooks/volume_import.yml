@@ -4,8 +4,8 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_operation: volume_import
-    survey_lock: cluster
+    preflight_operation: volume_import
+    preflight_lock: cluster
 
 - name: Import the data
   hosts: managers:~(managers|workers)$
@@ -25,7 +25,7 @@
         refuse: true
         lines: "There is no cluster yet. Create it without a release: ansible-playbook playbooks/site.yml --skip-tags stack"
       run_once: true
-      when: not survey_plan.exists
+      when: not preflight_plan.exists
 
     - name: Leave out hosts that are not in the cluster
       ansible.builtin.meta: end_host
@@ -40,7 +40,7 @@
           volumes: "{{ __inputs.volumes }}"
           volume: "{{ volume | string }}"
       register: __located
-      delegate_to: "{{ survey_plan.primary }}"
+      delegate_to: "{{ preflight_plan.primary }}"
       run_once: true
 
     - name: Inspect the source on the controller

@@ -4,8 +4,8 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_operation: volume_keep
-    survey_cluster: true
+    preflight_operation: volume_keep
+    preflight_cluster: true
 
 - name: Keep the data
   hosts: swarm_primary

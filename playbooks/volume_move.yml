@@ -4,9 +4,9 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_skip_unreachable: true
-    survey_operation: volume_move
-    survey_cluster: true
+    preflight_skip_unreachable: true
+    preflight_operation: volume_move
+    preflight_cluster: true
 
 - name: Move the volume
   hosts: swarm_primary
@@ -26,6 +26,6 @@
         stack_nodes: "{{ __cluster.by_hostname }}"
         stack_move:
           volume: "{{ volume | string }}"
-          to: "{{ hostvars[to].survey_host.hostname | default(to) }}"
+          to: "{{ hostvars[to].preflight_host.hostname | default(to) }}"
           pins: "{{ __inputs.pins | list }}"
           encryption: "{{ __stack_cluster.encryption }}"

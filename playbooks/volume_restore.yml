@@ -4,9 +4,9 @@
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
-    survey_operation: volume_restore
-    survey_cluster: true
-    survey_lock: cluster
+    preflight_operation: volume_restore
+    preflight_cluster: true
+    preflight_lock: cluster
 
 - name: Restore the volumes
   hosts: managers:~(managers|workers)$
@@ -37,7 +37,7 @@
       monsterstack.swarm._volume_backup_info:
         snapshots: "{{ archive is not defined }}"
       register: __listed
-      delegate_to: "{{ survey_plan.primary }}"
+      delegate_to: "{{ preflight_plan.primary }}"
       run_once: true
 
     - name: Read the archive
@@ -52,7 +52,7 @@
     - name: Decide what is restored where
       ansible.builtin.set_fact:
         __plan: "{{ __request | monsterstack.swarm._restore_plan(__listed.volumes,
-          dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'survey_host'))),
+          dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'preflight_host'))),
           dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, '__found'))),
           __listed.snapshots | default([]), __opened.archives | default([])) }}"
       run_once: true
@@ -90,7 +90,7 @@
         - name: Stop the services and exchange the data
           ansible.builtin.import_tasks: tasks/volumes_replace.yml
           vars:
-            survey_recovers: true
+            preflight_recovers: true
       always:
         - name: Remove the scratch volumes
           monsterstack.swarm._volume_restore:

@@ -339,7 +339,7 @@ def test_all_parts_of_site_can_be_asked_for() -> None:
     first, *plays = load("playbooks/site.yml")
     carried = {tag for play in plays for part in tasks_in(play) for tag in part.get("tags", ())}
     carried |= {tag for play in plays for role in play.get("roles", ()) for tag in role["tags"]}
-    assert carried - {"always"} <= set(first["vars"]["survey_parts"])
+    assert carried - {"always"} <= set(first["vars"]["preflight_parts"])
 
 
 def inputs_of(role: str) -> set[str]:
@@ -397,7 +397,7 @@ def test_no_playbook_reads_what_another_sets() -> None:
         private[role] = set_in(parts[role]) | {name for name in listed if name.startswith("__")}
     parts["vars/common.yml"] = [load("playbooks/vars/common.yml")]
     # Preflight replaces some of these with their values.
-    private["survey"] -= set(parts["vars/common.yml"][0])
+    private["preflight"] -= set(parts["vars/common.yml"][0])
     read = {name: variables(part) - private.get(name, set()) for name, part in parts.items()}
     crossing = [
         f"{reader} reads {name} of {owner}"
@@ -681,7 +681,7 @@ def judged_for(playbook: str) -> set[str]:
 
 def read_by_context() -> set[str]:
     """The variables that Python reads for the values of common.yml, and for preflight."""
-    files = ("action/_survey_steps", "plugin_utils/preflight/context", "module_utils/model/run")
+    files = ("action/_preflight_steps", "plugin_utils/preflight/context", "module_utils/model/run")
     files += ("module_utils/preflight/context", "plugin_utils/preflight/projects")
     source = "".join(text_of(Path(f"plugins/{name}.py")) for name in files)
     return set(re.findall(r'(?:values\.get\(|flag\((?:context\.)?values, |path\()"(\w+)"', source))

@@ -10,6 +10,6 @@
 
 - name: Print the missing certificates and the new URLs
   monsterstack.swarm.say:
-    lines: "{{ __first_certificates.lines | default(survey_new_certificates.lines) | default([])
+    lines: "{{ __first_certificates.lines | default(preflight_new_certificates.lines) | default([])
       + lookup('monsterstack.swarm._edge_names', 'urls') }}"
   when: not ansible_check_mode

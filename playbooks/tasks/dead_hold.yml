@@ -14,7 +14,7 @@
   register: __snapshots
   when:
     - __inspected.loss.data | length > 0
-    - volume_backup_repository | default('') is truthy or survey_host.backups | default(none) is truthy
+    - volume_backup_repository | default('') is truthy or preflight_host.backups | default(none) is truthy
 
 - name: Decide what comes back
   monsterstack.swarm._replacement:

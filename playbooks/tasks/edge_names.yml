@@ -1,5 +1,5 @@
 ---
-# Gives the running edge the hosts in `survey_new_hosts`. It deploys the edge's own record with new secrets, so no setting
+# Gives the running edge the hosts in `preflight_new_hosts`. It deploys the edge's own record with new secrets, so no setting
 # or image of the edge changes, whatever this inventory says.
 - name: With the edge's lock
   block:
@@ -12,12 +12,12 @@
 
     - name: Read the names that the edge has now
       ansible.builtin.include_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: look.yml
 
     - name: Print the new names
       monsterstack.swarm.say:
-        lines: "The edge needs a certificate for {{ survey_new_hosts | join(', ') }}."
+        lines: "The edge needs a certificate for {{ preflight_new_hosts | join(', ') }}."
 
     # A service that is deployed without its login would lose it.
     - name: Log in at the registry
@@ -40,7 +40,7 @@
         stack_tag_from: "{{ guard_running.current.tag_from | default({}) }}"
         stack_scale: "{{ guard_running.current.scale | default({}) }}"
         stack_running: "{{ guard_running }}"
-        stack_host_info: "{{ survey_host }}"
+        stack_host_info: "{{ preflight_host }}"
         stack_nodes: "{{ __cluster.by_hostname }}"
         stack_force: "{{ __force }}"
         stack_registries: "{{ lookup('monsterstack.swarm._context', 'registries') }}"
@@ -61,5 +61,5 @@
     names: "{{ __ordered }}"
   vars:
     __ordered: "{{ lookup('monsterstack.swarm._edge_names', 'ordered') }}"
-  register: survey_new_certificates
+  register: preflight_new_certificates
   when: not ansible_check_mode and __ordered | length > 0

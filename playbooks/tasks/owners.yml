@@ -2,6 +2,6 @@
 # Before the run's first change, so that an interrupted run leaves nothing without an owner.
 - name: Store the records
   monsterstack.swarm._project_owners:
-    wanted: "{{ survey_owners.wanted }}"
-    seen: "{{ survey_owners.seen }}"
+    wanted: "{{ preflight_owners.wanted }}"
+    seen: "{{ preflight_owners.seen }}"
   tags: [always]

@@ -8,8 +8,8 @@
     results: "{{ dict(__nodes | zip(__nodes | map('extract', hostvars) | map(attribute='__postgres_disk', default={}))) }}"
     host: "{{ inventory_hostname }}"
     members: "{{ __cluster.postgres }}"
-    swarm_nodes: "{{ hostvars[survey_plan.primary].survey_host.swarm.nodes }}"
-    was_released: "{{ hostvars[survey_plan.primary].survey_host.releases.postgres.current | default(none) is truthy }}"
+    swarm_nodes: "{{ hostvars[preflight_plan.primary].preflight_host.swarm.nodes }}"
+    was_released: "{{ hostvars[preflight_plan.primary].preflight_host.releases.postgres.current | default(none) is truthy }}"
     accepts_loss: "{{ data | default('') == 'lost' }}"
   when:
     - inventory_hostname in __cluster.postgres

@@ -11,7 +11,7 @@
     name: monsterstack.swarm.swarm
     tasks_from: leave.yml
   vars:
-    swarm_plan: "{{ survey_plan }}"
+    swarm_plan: "{{ preflight_plan }}"
     swarm_force: "{{ __force }}"
 
 # Else keepalived there would go on with it, and find a later web server healthy.
@@ -21,13 +21,13 @@
     tasks_from: leave.yml
     apply:
       delegate_to: "{{ __run.named_nodes[0] }}"
-  when: __alive | length > 0 and hostvars[__run.named_nodes[0]].survey_host.files['/etc/monsterstack-swarm-address'] is defined
+  when: __alive | length > 0 and hostvars[__run.named_nodes[0]].preflight_host.files['/etc/monsterstack-swarm-address'] is defined
 
 - name: Remove the node from the swarm's node list
   ansible.builtin.import_role:
     name: monsterstack.swarm.swarm
     tasks_from: forget.yml
   vars:
-    swarm_plan: "{{ survey_plan }}"
+    swarm_plan: "{{ preflight_plan }}"
     swarm_nodes: "{{ hostvars | monsterstack.swarm._node_specs(__present | reject('in', __run.named_nodes) | list
-      | select('in', survey_plan.already) | list, __cluster.pins) }}"
+      | select('in', preflight_plan.already) | list, __cluster.pins) }}"

@@ -1,7 +1,7 @@
 ---
 - name: Install the timer where it is needed
   vars:
-    scheduled_jobs_host_info: "{{ survey_host }}"
+    scheduled_jobs_host_info: "{{ preflight_host }}"
     scheduled_jobs_logins: "{{ __registries_tried + ([__own_login] if __run.managed_registry else [])
       if inventory_hostname in __managers else [] }}"
     scheduled_jobs_repair_endpoints: "{{ hostvars[__managers[0]].swarm_repair_endpoints | default(true) | bool }}"

@@ -43,7 +43,7 @@
   monsterstack.swarm._volume_services:
     state: stopped
     services: "{{ __plan.stop }}"
-  delegate_to: "{{ survey_plan.primary }}"
+  delegate_to: "{{ preflight_plan.primary }}"
   run_once: true
 
 - name: Move the new data in, and any present data aside

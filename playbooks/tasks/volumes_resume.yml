@@ -6,7 +6,7 @@
     services: "{{ __plan.start }}"
     first: "{{ __plan.first | default(omit) }}"
   register: __started
-  delegate_to: "{{ survey_plan.primary }}"
+  delegate_to: "{{ preflight_plan.primary }}"
   run_once: true
   when: __plan.start | length > 0
 
@@ -17,10 +17,10 @@
     timeout: "{{ stack_timeout | default(0) | int or omit }}"
     patience: "{{ stack_patience | default(90) }}"
   register: __verdict
-  delegate_to: "{{ survey_plan.primary }}"
+  delegate_to: "{{ preflight_plan.primary }}"
   run_once: true
   vars:
-    __own_started: "{{ hostvars[survey_plan.primary].survey_host.stacks[__stack].services | default([])
+    __own_started: "{{ hostvars[preflight_plan.primary].preflight_host.stacks[__stack].services | default([])
       | map('regex_replace', '^', __stack ~ '_') | select('in', __started.services) | map('regex_replace', '^' ~ __stack ~ '_', '') | list }}"
   when: __started is changed and __own_started | length > 0
 
@@ -34,5 +34,5 @@
   monsterstack.swarm._stack_lock:
     scope: cluster
     state: released
-  delegate_to: "{{ survey_plan.primary }}"
+  delegate_to: "{{ preflight_plan.primary }}"
   run_once: true

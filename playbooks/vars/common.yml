@@ -18,11 +18,11 @@ __nodes: "{{ __managers + __workers }}"
 __stack: "{{ lookup('monsterstack.swarm._stack_name', 'monsterstack') }}"
 __instance: "{{ __stack != lookup('monsterstack.swarm._stack_file', __stack, folder=true) | basename }}"
 # The resolved configuration of the run's stacks (plugin_utils/release/stack_inputs.py). It is resolved again under the stack's lock.
-__inputs_all: "{{ survey_inputs.stacks if survey_inputs is defined else lookup('monsterstack.swarm._context', 'stacks') }}"
+__inputs_all: "{{ preflight_inputs.stacks if preflight_inputs is defined else lookup('monsterstack.swarm._context', 'stacks') }}"
 __inputs: "{{ __inputs_all[__stack] }}"
 # What the cluster remembers of the stack: as its lock has read it, else as the preflight of site.yml saw it.
 __stack_running: "{{ guard_running if guard_running is defined and guard_running is not skipped
-  else survey_host.releases[__stack] | default({}) }}"
+  else preflight_host.releases[__stack] | default({}) }}"
 # What its template reads as `cluster`.
 __stack_cluster: "{{ lookup('monsterstack.swarm._context', 'for_template') }}"
 # A plain stack file with the secrets and configs beside it, and any stack file before it has digests.
@@ -52,7 +52,7 @@ __every_login: "{{ __registries_tried + ([{'address': __run.registry, 'username'
   else lookup('monsterstack.swarm.credential', 'registry_password', folder=credentials_folder)}] if __run.managed_registry else []) }}"
 # A rehearsal must not take production's virtual IP.
 __virtual_addresses: "{{ virtual_address if virtual_address | default([]) and true not in __managers | map('extract', hostvars)
-  | map(attribute='survey_host.recovery.is_rehearsal', default=false) else [] }}"
+  | map(attribute='preflight_host.recovery.is_rehearsal', default=false) else [] }}"
 # Whom backups are encrypted to, and what opens them. The key is that of archives of earlier versions.
 __backup_keys:
   recipients: "{{ backup_recipients | default([], true) }}"

@@ -114,8 +114,8 @@ class ActionModule(ControllerAction):
             findings += command_line.check_limit(str(limit), nodes, played, by_node)
         findings += _check_files(typed, words)
         findings += check_own(typed, TARGETS)  # also where other_variables names them
-        # What a playbook gives where it imports the survey.
-        findings += check_inputs("survey", self._task.get_play().vars, inputs_of("survey"))
+        # What a playbook gives where it imports the preflight.
+        findings += check_inputs("preflight", self._task.get_play().vars, inputs_of("preflight"))
         if operation not in ("help", "init"):
             findings += named("inventory-groups", check_nobody(groups))
         if findings:
@@ -128,7 +128,7 @@ class ActionModule(ControllerAction):
                 entries = [one for one in entries if one.name == one.folder]
             listed = [one.name for one in entries]
             # A run from the cluster's record goes on without a definition; preflight says so.
-            recorded = bool(task_vars.get("survey_from_record"))
+            recorded = bool(task_vars.get("preflight_from_record"))
             judging = args["reads_stack"] and not recorded
             if judging and "stack" not in task_vars:
                 self._stack_file().run([""], task_vars, all=True)  # judges the file of each
@@ -168,7 +168,7 @@ class ActionModule(ControllerAction):
         if not any(finding.where == SKIP_CHECKS for finding in findings):
             wrong = check_skipped(skip_checks(self._templar, task_vars))
             findings += wrong if SKIP_CHECKS in typed else named("inventory-variables", wrong)
-        if task_vars.get("survey_release") or task_vars.get("survey_lint"):
+        if task_vars.get("preflight_release") or task_vars.get("preflight_lint"):
             findings += named("inventory-variables", self._prepare_release(task_vars, others))
         if {"backup.yml", "restore.yml"} & set(run or ()):
             # What needs the plays' own variables cannot be evaluated yet, and is checked later.

@@ -218,7 +218,9 @@ class ActionModule(ControllerAction):
             "kept": plan.kept,
             "stand_in": stand_in,
         }
-        return Context(self._loader, self._templar, {**task_vars, "survey_credentials_plan": state})
+        return Context(
+            self._loader, self._templar, {**task_vars, "preflight_credentials_plan": state}
+        )
 
 
 def _local_credentials(folder: Path, args: Mapping[str, Any]) -> Here:

@@ -36,7 +36,7 @@ class ActionModule(Skipping):
 
     def may_skip(self, task_vars: Mapping[str, Any]) -> bool:
         """Allow skipping the host unless the run applies a role, which needs every node."""
-        roles = self._templar.template(task_vars.get("survey_roles", []))
+        roles = self._templar.template(task_vars.get("preflight_roles", []))
         applies = any(selects(role, self._task.tags, task_vars) for role in roles)
         return super().may_skip(task_vars) and not applies
 

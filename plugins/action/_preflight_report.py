@@ -30,12 +30,12 @@ from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.protections import Protections
 from ..plugin_utils.runtime.vocabulary import COLLECTION
 from ..plugin_utils.stackfile.selection import content_of, read_all, stack_pins
-from . import _cluster_plan, _preflight, _survey_steps, _work_plan
+from . import _cluster_plan, _preflight, _preflight_steps, _work_plan
 from ._command_line import REGISTRY_VARIABLES
 
 # The inputs of preflight in site.yml that decide what it checks.
 AS_SITE = {
-    f"survey_{name}": True
+    f"preflight_{name}": True
     for name in ("stacks", "credentials", "release", "join", "unlock", "routes")
 }
 # These steps check nothing. Every other one runs here, also one that is added later.
@@ -44,7 +44,7 @@ PREPARING = ("awake", "groups")
 OF_EACH_STACK = ("inventory", "hosts", "credentials")
 # The roles that can reject a node's settings.
 REJECTING = ("docker_engine",)
-ROLE_INPUTS = COLLECTION / "roles/survey/tasks/steps.yml"
+ROLE_INPUTS = COLLECTION / "roles/preflight/tasks/steps.yml"
 # The doctor's own tasks register these, and preflight must not report them as misspelt.
 CHECKUPS = ("swarm_checkup", "swarm_checkup_late")
 # Places in a stack file, which several stacks may have under one name.
@@ -52,7 +52,7 @@ IN_A_STACK = ("service ", "network ", "secret ", "config ")
 SPEC: dict[str, Any] = {}
 
 
-class ActionModule(_survey_steps.ActionModule, _work_plan.ActionModule):
+class ActionModule(_preflight_steps.ActionModule, _work_plan.ActionModule):
     """Runs the steps of site.yml's preflight, and collects what they would print or reject."""
 
     def run(
@@ -70,7 +70,7 @@ class ActionModule(_survey_steps.ActionModule, _work_plan.ActionModule):
         self._images: list[newer_images.KeptImage] = []
         self._unusable: set[str] = set()
         self._passes("release_settings")
-        for step in _survey_steps.STEPS:
+        for step in _preflight_steps.STEPS:
             if step in PREPARING:
                 continue
             if step in OF_EACH_STACK:
@@ -88,7 +88,7 @@ class ActionModule(_survey_steps.ActionModule, _work_plan.ActionModule):
             self._context, known = whole.beside(stack=name), len(self._findings)
             if not self._passes(step) and step == "inventory":
                 self._unusable.add(name)
-            if fits := self._variables.pop("survey_fits", None):
+            if fits := self._variables.pop("preflight_fits", None):
                 self._fits[name] = fits["services"]
             self._findings[known:] = [
                 replace(finding, where=f"stack {name}: {finding.where}")

@@ -134,7 +134,7 @@ class ActionModule(StackAction):
     def _record_options(self, outcome: ReleaseOutcome) -> dict[str, Any]:
         request = self._request
         jobs = {name: body["image"] for name, body in self._comparison.jobs.items()}
-        stacks = self.variables.get("survey_inputs", {}).get("stacks", {})
+        stacks = self.variables.get("preflight_inputs", {}).get("stacks", {})
         commit = outcome.stack in stacks and git.head(stacks[outcome.stack]["folder"])
         faults = unjudged.route_faults(decode(RouteResult, route) for route in outcome.routes)
         return {

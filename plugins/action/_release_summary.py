@@ -16,7 +16,7 @@ from ..plugin_utils.release.summary import summary
 from ..plugin_utils.runtime import left_out
 from ..plugin_utils.runtime.controller_action import ControllerAction
 
-RECOUNTED = "__survey_replicas"  # registered in roles/survey/tasks/changed_nodes.yml
+RECOUNTED = "__preflight_replicas"  # registered in roles/preflight/tasks/changed_nodes.yml
 _COUNTED = ("desired", "running", "nodes", "eligible_nodes", "message")
 SPEC: dict[str, Any] = {
     **{name: {"type": "dict", "default": {}} for name in ("record", "summary", "images")},

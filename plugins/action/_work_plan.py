@@ -17,7 +17,7 @@ from ..plugin_utils.stackfile.selection import content_of
 SPEC: dict[str, Any] = {"roles": {"type": "list", "elements": "str", "required": True}}
 
 # Results that are the same for all hosts, and that the calling task may not have stored yet.
-SHARED = ("__cluster", "__run", "survey_credentials_plan", "survey_plan")
+SHARED = ("__cluster", "__run", "preflight_credentials_plan", "preflight_plan")
 
 KEPT = (
     "The engines of {} keep their existing settings. To apply the inventory's, which drains and "

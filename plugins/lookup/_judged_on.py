@@ -51,5 +51,5 @@ class LookupModule(LookupBase):
                 f"--skip-tags {tag} skips preflight, which all other tasks need. Remove it."
             )
         # This lookup runs first, before Ansible forks. Only the role registry reads certificates.
-        load_once("registry" in (variables or {}).get("survey_roles", ()))
+        load_once("registry" in (variables or {}).get("preflight_roles", ()))
         return ["all:localhost" if _compat.cli_option("subset") else "localhost"]

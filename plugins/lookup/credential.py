@@ -86,7 +86,7 @@ class LookupModule(LookupBase):
                 for name, file in earlier.items()
                 if os.path.exists(file)
             ]
-        state = (variables or {}).get("survey_credentials_plan") or {}
+        state = (variables or {}).get("preflight_credentials_plan") or {}
         withheld = state.get("withheld") or []
         if missing := [name for name in terms if name in (state.get("missing") or [])]:
             raise AnsibleError(

@@ -10,7 +10,7 @@ short_description: "[INTERNAL] Plan a backup or a restore"
 version_added: 0.1.0
 description:
   - Without O(archives) it plans a backup from what M(monsterstack.swarm._host_info) and
-    M(monsterstack.swarm._node_archive) registered on every host, the former as C(survey_host).
+    M(monsterstack.swarm._node_archive) registered on every host, the former as C(preflight_host).
   - With O(archives) it plans how those are restored onto the hosts of the inventory.
   - Refuses, with one sentence each, what would lose a quorum, overwrite data or leave a part out.
     Otherwise says what is going to happen.

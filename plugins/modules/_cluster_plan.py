@@ -10,7 +10,7 @@ short_description: "[INTERNAL] Decide who starts the swarm, who joins it and thr
 version_added: 0.1.0
 description:
   - Compares what M(monsterstack.swarm._host_info) registered on every host, as
-    C(survey_host), with the inventory.
+    C(preflight_host), with the inventory.
   - Refuses, with one sentence each, whatever would join a host to the wrong swarm.
   - With O(survivor), decides instead how a swarm without quorum is recovered.
 extends_documentation_fragment:

@@ -17,7 +17,7 @@ description:
   - Refuses tags that the playbook does not have, and such as would leave out half of a release.
   - Refuses misspelt words, and what the playbook cannot do with the words that were typed, such as
     C(teardown.yml) without the name of the stack.
-  - Refuses variables of the play that begin with C(survey_) and are no inputs of that role.
+  - Refuses variables of the play that begin with C(preflight_) and are no inputs of that role.
   - Before a release, validates the variables of an external registry and C(notifications).
   - Evaluates none of the words. Runs on the controller and contacts no host.
 extends_documentation_fragment:

@@ -76,7 +76,7 @@ options:
     description: ID of the cluster. Empty where there is none yet.
     type: str
   primary:
-    description: The manager whose C(survey_host) says what the services use.
+    description: The manager whose C(preflight_host) says what the services use.
     type: str
   fail:
     description: Fail when there are errors. Without it they are only returned.

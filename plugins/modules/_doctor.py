@@ -10,7 +10,7 @@ short_description: "[INTERNAL] What is wrong with the cluster, and what to do"
 version_added: 0.1.0
 description:
   - Weighs what M(monsterstack.swarm._host_info), M(monsterstack.swarm._node_checkup) and
-    M(monsterstack.swarm._swarm_info) registered on the nodes, as C(survey_host),
+    M(monsterstack.swarm._swarm_info) registered on the nodes, as C(preflight_host),
     C(swarm_checkup) (or C(__node_checkup)) and C(__swarm_status).
   - What follows from another finding is left out.
   - Runs on the controller and contacts no host. Prints the findings, and fails if one is an error.

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: _preflight_report
 short_description: "[PRIVATE] Collect the findings of site.yml's preflight for the doctor"
 description:
-  - Runs the steps of M(monsterstack.swarm._survey_steps) for every stack, with the variables of the
+  - Runs the steps of M(monsterstack.swarm._preflight_steps) for every stack, with the variables of the
     first manager and the facts that the nodes registered.
   - Runs on the controller and contacts no host. It prints nothing, writes nothing and never fails.
 extends_documentation_fragment:

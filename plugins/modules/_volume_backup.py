@@ -20,10 +20,10 @@ options:
       - V(stop) stops all timers and jobs.
       - V(run) runs O(jobs) now, as their timers do, and waits for them.
       - V(prove) runs a backup and a drill, unless the last of each has succeeded.
-      - V(survey) lists the data that no backup takes. The node notes which host folders services
+      - V(preflight) lists the data that no backup takes. The node notes which host folders services
         write to, so that it still backs them up when the services are stopped.
     type: str
-    choices: [install, schedule, stop, run, prove, survey]
+    choices: [install, schedule, stop, run, prove, preflight]
     required: true
   config:
     description: The configuration, as JSON.
@@ -34,7 +34,7 @@ options:
     default: false
   take_over:
     description:
-      - With V(survey), first let this swarm write to a repository that is another swarm's.
+      - With V(preflight), first let this swarm write to a repository that is another swarm's.
       - A node with C(volume_backup_read_only) does not.
     type: bool
     default: false
@@ -45,7 +45,7 @@ options:
     choices: [backup, drill, prune]
     default: []
   include:
-    description: With V(survey) in check mode, the patterns that V(install) would have written.
+    description: With V(preflight) in check mode, the patterns that V(install) would have written.
     type: list
     elements: str
     default: []
@@ -62,7 +62,7 @@ RETURN = r"""
 gaps:
   description: The data that no backup takes, each with C(name), C(problem) and C(remedy). Null if
     the node cannot tell.
-  returned: with V(survey)
+  returned: with V(preflight)
   type: list
   elements: dict
 """
@@ -153,7 +153,7 @@ def prove(dry: bool) -> dict[str, Any]:
     return {"changed": True, "report": [line for job in jobs for line in run_job(job, dry)]}
 
 
-def survey(patterns: dict[str, list[str]], dry: bool) -> list[dict[str, str]] | None:
+def preflight(patterns: dict[str, list[str]], dry: bool) -> list[dict[str, str]] | None:
     if dry:  # the program may not be installed yet
         return node_program.left_out(patterns) or []
     if not node_program.CONFIG.exists():
@@ -187,10 +187,10 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         return {"changed": stop(dry)}
     if params["command"] == "prove":
         return prove(dry)
-    if params["command"] == "survey":
+    if params["command"] == "preflight":
         patterns = {key: params[key] for key in ("include", "exclude")}
         changed, barred = claim(params["take_over"], dry)
-        gaps = survey(patterns, dry)
+        gaps = preflight(patterns, dry)
         return {"changed": changed, "gaps": [*barred, *(gaps or ())] if barred else gaps}
     report = [line for job in params["jobs"] for line in run_job(job, dry)]
     return {"changed": bool(report) and params["jobs"] != ["drill"], "report": report}
@@ -201,7 +201,7 @@ def main() -> None:
         argument_spec={
             "command": {
                 "type": "str",
-                "choices": ["install", "schedule", "stop", "run", "prove", "survey"],
+                "choices": ["install", "schedule", "stop", "run", "prove", "preflight"],
                 "required": True,
             },
             "config": {"type": "str", "no_log": True},

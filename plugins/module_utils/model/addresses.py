@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 # The variable in which the playbooks register each host's host_info.
-HOST_INFO = "survey_host"
+HOST_INFO = "preflight_host"
 # Docker creates these interfaces on every node, with the same addresses everywhere.
 DOCKERS = re.compile(r"docker\d*|docker_gwbridge|br-[0-9a-f]{12}|veth.*")
 

@@ -86,7 +86,7 @@ def folders(values: Values, here: str, inventory_dir: str) -> Folders:
     own = path_of(here, values.get("credentials_dir", f"{beside}/credentials/{name}"))
     shared = "" if "credentials_dir" in values else f"{beside}/credentials/{earlier}"
     return Folders(
-        credentials=str(values.get("survey_credentials_plan", {}).get("folder", own)),
+        credentials=str(values.get("preflight_credentials_plan", {}).get("folder", own)),
         own_credentials=own,
         earlier_credentials=shared,
         stored_credentials=shared if os.path.isdir(shared) and not os.path.isdir(own) else own,
@@ -114,7 +114,7 @@ def run_context(
         nodes=managers + workers,
         named_nodes=names_in(values.get("node", "")),
         stack=stack,
-        several_stacks=flag(values, "survey_stacks") and "stack" not in values and listed > 1,
+        several_stacks=flag(values, "preflight_stacks") and "stack" not in values and listed > 1,
         services=names_in(values.get("services", "")),
         force=flag(values, "force"),
         skipped=[name for text in listed_in(values.get("skip_checks")) for name in names_in(text)],

@@ -161,7 +161,7 @@ def check_probing(values: Values, inputs: Mapping[str, Any], stacks: int) -> Ite
             yield error("serial", text, "Leave out one of canary=true and serial.")
     if not flag(values, "fail_on_loss"):
         return
-    if flag(values, "survey_from_record") and inputs["errors"] and inputs["port"] <= 0:
+    if flag(values, "preflight_from_record") and inputs["errors"] and inputs["port"] <= 0:
         text = "the probe's port is unknown while the stack's files have errors"
         yield error("fail_on_loss", text, "Correct the files, or leave fail_on_loss=true out.")
     elif not probes or not (has_probe or stacks > 1):

@@ -127,7 +127,7 @@ def cluster_context(
     running, by_hostname = seen.get("stacks") or {}, _by_hostname(hosts, present)
     plan = hosts.plan
     # site.yml may give the registry a node again, after these facts were gathered.
-    repairs = flag(values, "survey_join") and (plan.get("replace") or not plan.get("silent"))
+    repairs = flag(values, "preflight_join") and (plan.get("replace") or not plan.get("silent"))
     has_registry = run.managed_registry and not run.loads
     nodes = (seen.get("swarm", {}).get("nodes") or ()) if has_registry and not repairs else ()
     processors = (hosts.facts(name).get("os", {}).get("arch") for name in present)
@@ -230,7 +230,9 @@ def to_wake(run: RunContext, values: Values, hosts: Hosts) -> list[str]:
     stopped = any(one.get("installed") and not one.get("running") for one in engines)
     locked = any(facts.get("swarm", {}).get("state") == "locked" for facts in seen.values())
     barred = locked or bool(plan_extension(seen, run.managers).nodes)
-    wakes = (stopped and flag(values, "survey_start")) or (barred and flag(values, "survey_unlock"))
+    wakes = (stopped and flag(values, "preflight_start")) or (
+        barred and flag(values, "preflight_unlock")
+    )
     return list(seen) if wakes else []
 
 
@@ -264,7 +266,7 @@ def primary_groups(
     values: Values, hosts: Hosts, cluster: ClusterContext, work: Mapping[str, Any]
 ) -> list[str]:
     """Return the primary manager's groups, which tell later plays what the run has to do."""
-    lock, exists = values.get("survey_lock"), hosts.plan.get("exists")
+    lock, exists = values.get("preflight_lock"), hosts.plan.get("exists")
     if lock != "changes":
         return ["swarm_primary", "needs_lock"] if lock and exists else ["swarm_primary"]
     if exists and (work.get("lock") or _changes_cluster(values, hosts, cluster)):

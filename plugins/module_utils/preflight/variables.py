@@ -44,22 +44,22 @@ RESULTS = (
     "archive_plan",
     "guard_running",
     "recovery_plan",
-    "recovery_twins",
+    "recover_quorum_twins",
     "stack_filled",
-    "survey_changed_nodes",
-    "survey_command_line",
-    "survey_credentials_plan",
-    "survey_fits",
-    "survey_host",
-    "survey_inputs",
-    "survey_new_certificates",
-    "survey_new_hosts",
-    "survey_owners",
-    "survey_backup_commands",
-    "survey_guest_commands",
-    "survey_plan",
-    "survey_together",
-    "survey_work",
+    "preflight_changed_nodes",
+    "preflight_command_line",
+    "preflight_credentials_plan",
+    "preflight_fits",
+    "preflight_host",
+    "preflight_inputs",
+    "preflight_new_certificates",
+    "preflight_new_hosts",
+    "preflight_owners",
+    "preflight_backup_commands",
+    "preflight_guest_commands",
+    "preflight_plan",
+    "preflight_together",
+    "preflight_work",
 )
 
 # Variable names that request a dry run in other tools.
@@ -151,7 +151,7 @@ def _typo_corrections(name: str) -> set[str]:
 def check_own(typed: Iterable[str], inputs: Iterable[str]) -> list[Finding]:
     """Reject extra variables that the playbooks pass to their own roles.
 
-    They would override every call, and `survey_operation` would bypass a confirmation.
+    They would override every call, and `preflight_operation` would bypass a confirmation.
     """
     text = "the playbooks set this themselves"
     return [error(name, text, "Leave it out.") for name in sorted(set(typed) & set(inputs))]

@@ -29,7 +29,7 @@ class EdgeNames:
     def __init__(self, context: Context) -> None:
         self._context, self._values = context, context.values
         # Preflight's result of `missing`.
-        self._added: list[str] = list(self._values.get("survey_new_hosts", ()))
+        self._added: list[str] = list(self._values.get("preflight_new_hosts", ()))
         self._now = datetime.datetime.now(datetime.UTC)
 
     @cached_property

@@ -26,7 +26,7 @@ LIMIT_SECONDS = 3600  # a killed run leaves the file, and its tasks must still e
 
 def wait(task_vars: Mapping[str, Any]) -> None:
     """Return when the edge's release has ended, with whatever verdict."""
-    if not task_vars.get("survey_together", {}).get("independent"):
+    if not task_vars.get("preflight_together", {}).get("independent"):
         return
     host = task_vars["inventory_hostname"]
     if host != HOST and HOST in task_vars["ansible_play_batch"]:

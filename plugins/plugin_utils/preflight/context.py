@@ -123,7 +123,7 @@ class Context:
         groups = self.values["groups"]
         names = [*self.run.nodes, *groups.get(EDGE, ()), *groups.get("swarm_primary", ())]
         variables = {name: self.values.of_host(name) for name in dict.fromkeys(names)}
-        return Hosts(variables, groups, self.values.get("survey_plan", {}))
+        return Hosts(variables, groups, self.values.get("preflight_plan", {}))
 
     @cached_property
     def cluster(self) -> ClusterContext:
@@ -154,8 +154,8 @@ class Context:
         """Whether the run can do without a stack's definition.yml. Removing a node cannot: the pins
         say where its labels go."""
         values = self.values
-        recorded = flag(values, "survey_from_record") or flag(values, "release_recorded")
-        return recorded and not flag(values, "survey_remove")
+        recorded = flag(values, "preflight_from_record") or flag(values, "release_recorded")
+        return recorded and not flag(values, "preflight_remove")
 
     def locate(self, name: str) -> dict[str, str]:
         """Return a stack's {name, folder, file}, or `problem` for a bad file that is not needed.
@@ -224,8 +224,8 @@ class Context:
             except (OSError, ValueError) as failure:
                 text = f"stack {run.stack}: its sources cannot be built: {failure}"
                 raise AnsibleOptionsError(text) from None
-        if flag(values, "survey_lint") or values.get("release_do") == "lint":
-            self.beside(survey_inputs={"stacks": stacks})._lint_template()
+        if flag(values, "preflight_lint") or values.get("release_do") == "lint":
+            self.beside(preflight_inputs={"stacks": stacks})._lint_template()
         return stacks
 
     def _promoted(self, source: str, asked: Mapping[str, Any], state: Mapping[str, Any]) -> Stacks:
@@ -311,7 +311,7 @@ class Context:
         """The lines for the released stacks with `print_url`. Reading them queries DNS."""
         hosts = map(self.values.of_host, self.values["groups"]["several_stacks"])
         released = {
-            host["stack"]: host.get("survey_inputs", {}).get("stacks", {}).get(host["stack"], {})
+            host["stack"]: host.get("preflight_inputs", {}).get("stacks", {}).get(host["stack"], {})
             for host in hosts
             if host.get("release_summary", {}).get("lines")
         }
@@ -474,7 +474,7 @@ class Context:
     @property
     def kept_secrets(self) -> dict[str, str]:
         """The full names of secrets that stay in Swarm as they are, by their short ones."""
-        kept = self.values.get("survey_credentials_plan", {}).get("kept", {})
+        kept = self.values.get("preflight_credentials_plan", {}).get("kept", {})
         return {**kept, **(self.stack.recorded_secrets or {})}
 
     @property
@@ -522,7 +522,7 @@ class Context:
     @property
     def _registered(self) -> Stacks:
         """Preflight's stack inputs; empty before preflight or if it ran for another stack."""
-        stacks: Stacks = self.values.get("survey_inputs", {}).get("stacks", {})
+        stacks: Stacks = self.values.get("preflight_inputs", {}).get("stacks", {})
         return stacks if self.run.stack in stacks else {}
 
     @property

@@ -17,7 +17,7 @@ def may_build(context: Context, host: str) -> bool:
     """Return whether this run is a deploy that may build new sources on `host`."""
     values, stack = context.values, context.stack
     return (
-        values.get("survey_operation") == "rolling_update"
+        values.get("preflight_operation") == "rolling_update"
         and bool(stack.build)
         and ("tag" in values or bool(stack.definition.auto_tag))
         and host == context.hosts.plan["primary"]
@@ -46,7 +46,7 @@ def role_inputs(context: Context) -> Mapping[str, Any]:
     inputs = stacks[name]
     if "unknown_bases" in inputs:
         return {}
-    plain = context.beside(survey_inputs={"stacks": stacks}).plain
+    plain = context.beside(preflight_inputs={"stacks": stacks}).plain
     given = {
         "registry": context.run.image_prefix,
         "stack": name,

@@ -35,7 +35,7 @@ def settled(display: Display, context: Context) -> tuple[Stacks, list[Finding]]:
     A lint gets these errors as remarks. Raises what Context.resolve raises.
     """
     stacks, values = context.resolve(), context.values
-    lints = flag(values, "survey_lint") or values.get("release_do") == "lint"
+    lints = flag(values, "preflight_lint") or values.get("release_do") == "lint"
     if not (lints or _releases_files(context)):
         return stacks, []
     is_dry, has_changed, errors = flag(values, "ansible_check_mode"), False, []
@@ -62,8 +62,8 @@ def settled(display: Display, context: Context) -> tuple[Stacks, list[Finding]]:
 def _releases_files(context: Context) -> bool:
     values = context.values
     return (
-        flag(values, "survey_release")
-        and values.get("survey_operation", "") in RELEASES
+        flag(values, "preflight_release")
+        and values.get("preflight_operation", "") in RELEASES
         and not (is_return(values) or context.from_record or flag(values, "values_only"))
         and RULE not in skip_checks(values.templar, values.raw)
     )

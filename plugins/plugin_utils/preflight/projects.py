@@ -54,20 +54,20 @@ class Projects:
     @cached_property
     def _request(self) -> Request:
         context, values = self._context, self._values
-        operation = values.get("survey_operation")
-        locks_cluster = values.get("survey_lock") == "cluster"
-        roles = values.get("survey_roles", ()) if flag(values, "survey_join") else ()
+        operation = values.get("preflight_operation")
+        locks_cluster = values.get("preflight_lock") == "cluster"
+        roles = values.get("preflight_roles", ()) if flag(values, "preflight_join") else ()
         changes_cluster = (
             any(selects(role, (), values) for role in roles)
             or operation == "add_backups"
-            or (locks_cluster and flag(values, "survey_from_record"))
+            or (locks_cluster and flag(values, "preflight_from_record"))
             or (operation == "postgres" and values.get("do") in ("restore_all", "switchover"))
         )
-        releases = flag(values, "survey_release") or operation == "adopt"
+        releases = flag(values, "preflight_release") or operation == "adopt"
         # Work on the nodes or on a database names a stack only for its probe.
         is_probed = (changes_cluster or operation == "postgres") and operation != "teardown"
         stacks = context.stacks if releases or not is_probed else {}
-        routes = releases or flag(values, "survey_lint")
+        routes = releases or flag(values, "preflight_lint")
         return Request(
             project=self._name,
             # An archive only reads the edge's volumes, and the lint changes nothing.
@@ -81,13 +81,13 @@ class Projects:
     @property
     def _only_reads(self) -> bool:
         values = self._values
-        is_backup = flag(values, "survey_stacks") and not flag(values, "survey_release")
-        return is_backup or flag(values, "survey_lint")
+        is_backup = flag(values, "preflight_stacks") and not flag(values, "preflight_release")
+        return is_backup or flag(values, "preflight_lint")
 
     def findings(self) -> list[Finding]:
         """Return what the run must not do. A restore brings its own records."""
         is_checked = "several_stacks" in self._context.hosts.groups  # all of them at once
-        if not self._facts or is_checked or flag(self._values, "survey_restore"):
+        if not self._facts or is_checked or flag(self._values, "preflight_restore"):
             return []
         found = projects.check_owners(self._state, self._request)
         return skipped(found, skip_checks(self._values.templar, self._values.raw))
@@ -105,7 +105,7 @@ class Projects:
         The owner's site.yml writes only those of its own stacks.
         """
         context = self._context
-        if not (self.is_guest and self._values.get("survey_operation") == "rolling_update"):
+        if not (self.is_guest and self._values.get("preflight_operation") == "rolling_update"):
             return {}
         files = {name: context.hosts.facts(name)["files"] for name in context.cluster.present}
         found = {name: outdated_commands(files[name], context.cluster.backups) for name in files}
@@ -114,7 +114,7 @@ class Projects:
     def uneven_commands(self) -> list[str]:
         """Return the other projects' stacks whose backup commands site.yml must spread."""
         context = self._context
-        if self.is_guest or not flag(self._values, "survey_join"):
+        if self.is_guest or not flag(self._values, "preflight_join"):
             return []
         others = [stack for stack, owner in self._state.records.items() if owner != self._name]
         files = {n: context.hosts.facts(n).get("files") or {} for n in context.cluster.present}

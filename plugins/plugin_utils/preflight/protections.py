@@ -129,8 +129,8 @@ class Protections:
     def _applies(self, protection: Protection) -> bool:
         """Return whether the run applies a setting."""
         context, values, part = self._context, self._values, protection.part
-        operation = values.get("survey_operation")
-        releases = flag(values, "survey_release") and selects("stack", (), values)
+        operation = values.get("preflight_operation")
+        releases = flag(values, "preflight_release") and selects("stack", (), values)
         if protection.setting == "volume_backup_read_only":
             record = recoveries.swarm_of(context).record
             if record and record.only_reads:
@@ -151,8 +151,8 @@ class Protections:
                 return bool(protection.stack) and operation == "rolling_update"
             if protection.in_releases:
                 return True
-        # The doctor has no survey_roles, and checks them all.
-        roles = values.get("survey_roles", [part] if flag(values, "survey_join") else ())
+        # The doctor has no preflight_roles, and checks them all.
+        roles = values.get("preflight_roles", [part] if flag(values, "preflight_join") else ())
         return part in roles and selects(part, (), values)
 
     def _wish(self, protection: Protection, host: str) -> Wish | None:

@@ -29,7 +29,7 @@ def findings(context: Context) -> list[Finding]:
     values, swarm = context.values, swarm_of(context)
     if not swarm.record or "several_stacks" in context.hosts.groups:
         return []  # preflight has checked several stacks at once
-    if not (flag(values, "survey_release") and selects("stack", (), values)):
+    if not (flag(values, "preflight_release") and selects("stack", (), values)):
         return []
     is_rehearsal = bool(swarm.record and swarm.record.is_rehearsal)
     command = f"{COMMAND} -e rehearsal=true" if is_rehearsal else COMMAND

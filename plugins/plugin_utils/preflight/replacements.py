@@ -37,8 +37,8 @@ def findings(context: Context) -> list[Finding]:
         if service["stopped"]
     }
     remedy = f"Run: {record.command}"
-    applies = flag(values, "survey_join") and selects("stack", (), values)
-    starts = flag(values, "survey_started") or flag(values, "survey_resumes")
+    applies = flag(values, "preflight_join") and selects("stack", (), values)
+    starts = flag(values, "preflight_started") or flag(values, "preflight_resumes")
     # site.yml leaves a stopped stack alone, and may have to label a node for it.
     level = error if starts else warning
     problems = [

@@ -11,12 +11,14 @@ from ...module_utils.model.check_names import VARIABLE
 from ...module_utils.model.run import flag, names_in
 from ...module_utils.model.text import listed_in
 
-RECOVERS = "survey_recovers"  # restore.yml and recover.yml set it for their releases
+RECOVERS = "preflight_recovers"  # restore.yml and recover.yml set it for their releases
 
 
 def is_return(task_vars: Mapping[str, Any]) -> bool:
     """Return whether the run works from a release's record, restores or recovers."""
-    return any(flag(task_vars, name) for name in ("survey_from_record", "survey_restore", RECOVERS))
+    return any(
+        flag(task_vars, name) for name in ("preflight_from_record", "preflight_restore", RECOVERS)
+    )
 
 
 def skip_checks(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:

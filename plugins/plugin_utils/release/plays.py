@@ -56,7 +56,7 @@ class ReleasePlays:
     @property
     def strategy(self) -> str:
         """With `free`, no stack waits for another's jobs. independence.py has the rule."""
-        together = self._registered("survey_together") if SEVERAL in self.groups else []
+        together = self._registered("preflight_together") if SEVERAL in self.groups else []
         is_free = together and together[0].get("independent")
         return "ansible.builtin.free" if is_free else self.usual_strategy
 

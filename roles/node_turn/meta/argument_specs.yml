@@ -4,7 +4,7 @@ argument_specs:
     short_description: One node without work, while something is done on it
     description:
       - Moves the work off, does it, waits for the engine and gives the work back. For plays with C(serial=1).
-      - Has the role C(survey) register C(survey_host) again, what the node says afterwards, and sets the fact C(node_turn_cost), one line for people.
+      - Has the role C(preflight) register C(preflight_host) again, what the node says afterwards, and sets the fact C(node_turn_cost), one line for people.
     options:
       node_turn_do:
         type: str

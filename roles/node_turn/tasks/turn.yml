@@ -5,7 +5,7 @@
     - name: Move PostgreSQL's primary off the node
       monsterstack.swarm._pgcluster:
         command: leave
-      when: "'postgres_pgcluster' in survey_host.volumes | default([], true) and not node_turn_force | bool"
+      when: "'postgres_pgcluster' in preflight_host.volumes | default([], true) and not node_turn_force | bool"
 
     - name: Drain the node
       monsterstack.swarm._node_drain:
@@ -20,12 +20,12 @@
 
     - name: Wait for the node to rejoin
       ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: member.yml
 
     - name: Unlock a manager that waits for its key
       ansible.builtin.include_tasks: unlock.yml
-      when: survey_host.swarm.state == 'locked'
+      when: preflight_host.swarm.state == 'locked'
 
     - name: Reactivate the node
       monsterstack.swarm._node_drain:

@@ -8,5 +8,5 @@
 
 - name: Gather facts again
   ansible.builtin.import_role:
-    name: monsterstack.swarm.survey
+    name: monsterstack.swarm.preflight
     tasks_from: look.yml

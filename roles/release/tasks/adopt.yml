@@ -11,7 +11,7 @@
 # The stack file is rendered from the new record, as the next site.yml will render it.
 - name: Read what is recorded now
   ansible.builtin.import_role:
-    name: monsterstack.swarm.survey
+    name: monsterstack.swarm.preflight
     tasks_from: running.yml
 
 - name: Save the stack file on the manager

@@ -6,5 +6,5 @@
 
 - name: Resolve the stack configuration with their digests
   ansible.builtin.import_role:
-    name: monsterstack.swarm.survey
+    name: monsterstack.swarm.preflight
     tasks_from: inputs.yml

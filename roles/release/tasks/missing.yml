@@ -2,7 +2,7 @@
 # With build=false, missing images are rejected before anything is locked or changed.
 - name: Read what runs now
   ansible.builtin.import_role:
-    name: monsterstack.swarm.survey
+    name: monsterstack.swarm.preflight
     tasks_from: running.yml
 
 - name: Do without the registry while its node is down

@@ -2,7 +2,7 @@
 # For site.yml, where the stack does not run as its files say.
 - name: Stop a dry run here where there is no cluster yet
   ansible.builtin.meta: end_host
-  when: ansible_check_mode and not survey_plan.exists
+  when: ansible_check_mode and not preflight_plan.exists
   tags: [always]
 
 - name: Reject a stack that a database's move has left stopped
@@ -11,7 +11,7 @@
     lines: >-
       The stack {{ __stack }} shows the maintenance page, because the move of its database has not ended. Continue it:
       ansible-playbook rolling_update.yml -e stack={{ __stack }}
-  when: __stack in __cluster.stopped and __stack in survey_host.move_pages | default([])
+  when: __stack in __cluster.stopped and __stack in preflight_host.move_pages | default([])
   tags: [images, stack]
 
 # Only site.yml gets here: preflight rejects a stopped stack for the other playbooks. `--tags images` still builds.

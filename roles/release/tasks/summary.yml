@@ -18,7 +18,7 @@
     images: "{{ stack_plan.request.config.images if stack_plan is defined else images_resolved | default(__inputs.known) }}"
     sources: "{{ images_sources_dir if __release_builds else '' }}"
     registry: "{{ __run.registry if __run.managed_registry else '' }}"
-    standby: "{{ hostvars[survey_plan.primary | default(inventory_hostname)].survey_changed_nodes.releases[__stack].standby
-      | default(survey_host.releases[__stack].standby) | default({}) }}"
+    standby: "{{ hostvars[preflight_plan.primary | default(inventory_hostname)].preflight_changed_nodes.releases[__stack].standby
+      | default(preflight_host.releases[__stack].standby) | default({}) }}"
     lost: "{{ __release_probed.report.failed | default(0) if __run.fail_on_loss else 0 }}"
   register: release_summary

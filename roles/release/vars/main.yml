@@ -6,5 +6,5 @@ __release_parts: "{{ [] if 'stack' in ansible_skip_tags
 __release_settled: "{{ stack_plan.request.purpose | default('') == 'evaluate' and stack_plan.work.settled }}"
 __release_builds: "{{ not release_recorded and images_mode | default('build') == 'build' and build | default(true) | bool }}"
 # Whether no service of the stack published the probe's port when the facts were gathered.
-__release_new_port: "{{ __inputs.port | int not in (survey_host.stacks[__stack].services | default({})).values()
+__release_new_port: "{{ __inputs.port | int not in (preflight_host.stacks[__stack].services | default({})).values()
   | map(attribute='ports', default=[]) | flatten | map(attribute='published') }}"

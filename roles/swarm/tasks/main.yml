@@ -40,7 +40,7 @@
 - name: Find the nodes whose network test is still due
   ansible.builtin.set_fact:
     __swarm_untested: "{{ __swarm_joining | length > 0
-      or ansible_play_hosts | map('extract', hostvars, ['survey_host', 'files', __swarm_unchecked_file]) | select('defined') | length > 0 }}"
+      or ansible_play_hosts | map('extract', hostvars, ['preflight_host', 'files', __swarm_unchecked_file]) | select('defined') | length > 0 }}"
   run_once: true  # it reads every host's facts
 
 - name: Check the paths between the nodes after a join

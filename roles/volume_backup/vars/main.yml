@@ -16,7 +16,7 @@ __volume_backup_wanted:
   known_hosts: "{{ volume_backup_known_hosts }}"
   # A manager's facts say whether the swarm is a rehearsal, or still waits for its data.
   read_only: "{{ volume_backup_read_only | bool
-    or true in volume_backup_nodes | map('extract', hostvars) | map(attribute='survey_host.recovery.only_reads', default=false) }}"
+    or true in volume_backup_nodes | map('extract', hostvars) | map(attribute='preflight_host.recovery.only_reads', default=false) }}"
   schedule: "{{ volume_backup_schedule }}"
   drill_schedule: "{{ volume_backup_drill_schedule }}"
   prune_schedule: "{{ volume_backup_prune_schedule }}"

@@ -86,7 +86,7 @@ def test_a_console_without_the_edge_publishes_no_port(tmp_path, stack):
 
 def test_allow_leaves_out_the_gateway_that_a_node_has(tmp_path):
     bridge = {"interface": "docker_gwbridge", "address": "10.0.0.1", "prefix": 24}
-    project(tmp_path, ["shop", "edge"], stacks_dir="stacks", survey_host={"addresses": [bridge]})
+    project(tmp_path, ["shop", "edge"], stacks_dir="stacks", preflight_host={"addresses": [bridge]})
     route = {"host": "a.example.com", "service": "web", "port": 80, "allow": ["10.0.0.0/30"]}
     files = {"definition.yml": json.dumps({"stack_definition": {"routes": [route]}})}
     files["docker-stack.yml"] = compose(web={"image": "example/shop:1"})

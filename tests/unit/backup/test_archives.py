@@ -245,7 +245,7 @@ def test_a_resumed_restore_restores_volumes_and_keeps_the_swarm_state(tmp_path: 
         "volumes": {"w1": [volume]},
     }
     opened = {"archives": [{"path": "/srv/shop.cluster"}]}
-    known = {"survey_host": INFO, "archive_plan": plan, "archive_opened": opened}
+    known = {"preflight_host": INFO, "archive_plan": plan, "archive_opened": opened}
     hosts = {name: {**one, **known} for name, one in HOSTS.items()}
     unpacked = tmp_path / "inventory/backups/mine/.restored"
     unpacked.mkdir(parents=True)
@@ -280,14 +280,14 @@ def test_only_the_chosen_manager_becomes_a_single_node_cluster(tmp_path: Path) -
     """Dry, because the role restarts an engine."""
     role = {
         "role": f"{OURS}.recovery",
-        "recovery_manager": "m2",
-        "recovery_force": True,
-        "recovery_managers": ["m1", "m2"],
-        "recovery_workers": ["w1"],
-        "recovery_credentials_dir": str(tmp_path),
+        "recover_quorum_manager": "m2",
+        "recover_quorum_force": True,
+        "recover_quorum_managers": ["m1", "m2"],
+        "recover_quorum_workers": ["w1"],
+        "recover_quorum_credentials_dir": str(tmp_path),
     }
     play = {"hosts": "managers:workers", "gather_facts": False, "roles": [role]}
-    hosts = {name: {**one, "survey_host": INFO} for name, one in HOSTS.items()}
+    hosts = {name: {**one, "preflight_host": INFO} for name, one in HOSTS.items()}
     done = Stage(tmp_path, JOINING).play([play], "--check", hosts=hosts)
     assert done.code == 0, done.output
     # In the order in which the hosts answered.

@@ -63,8 +63,12 @@ class Controller:
         self.inventory.write_text(
             json.dumps(
                 {
-                    "managers": {"hosts": {"m1": {"survey_host": machine("m1", engine="absent")}}},
-                    "workers": {"hosts": {"w1": {"survey_host": machine("w1", engine="absent")}}},
+                    "managers": {
+                        "hosts": {"m1": {"preflight_host": machine("m1", engine="absent")}}
+                    },
+                    "workers": {
+                        "hosts": {"w1": {"preflight_host": machine("w1", engine="absent")}}
+                    },
                 }
             )
         )
@@ -72,7 +76,7 @@ class Controller:
     def restore(
         self, *archives: Path, words: Sequence[str] = ()
     ) -> subprocess.CompletedProcess[str]:
-        """The plays before the first host is touched, without the survey between them."""
+        """The plays before the first host is touched, without the preflight between them."""
         plays = [
             play
             for play in yaml.safe_load((PROJECT / "playbooks/restore.yml").read_text())
@@ -106,7 +110,7 @@ class Controller:
         ]
         play = {key: play[key] for key in ("name", "hosts", "gather_facts")} | {"tasks": steps}
         given = {
-            name: {"survey_host": facts, "archive_plan": {"volumes": {}, **plan}}
+            name: {"preflight_host": facts, "archive_plan": {"volumes": {}, **plan}}
             for name, facts in hosts.items()
         }
         self.inventory.write_text(json.dumps({"managers": {"hosts": given}}))

@@ -82,8 +82,8 @@ def test_site_yml_warns_about_data_that_no_backup_covers(tmp_path):
     (play,) = (one for one in plays if one["name"] == "Data without a backup")
     gap = {"name": "/srv/uploads", "problem": "it is in no backup", "remedy": "Include it."}
     stage = Stage(tmp_path, {f"{OURS}._volume_backup": [({}, {"gaps": [gap]})]})
-    reached = {**GOOD, "survey_host": {"engine": {}}}
-    hosts = {"m1": {}, "w1": reached, "w2": reached, "w3": {**GOOD, "survey_host": {}}}
+    reached = {**GOOD, "preflight_host": {"engine": {}}}
+    hosts = {"m1": {}, "w1": reached, "w2": reached, "w3": {**GOOD, "preflight_host": {}}}
     done = stage.play([{**play, "become": False}], hosts=hosts)
     assert done.code == 0, done.output
     assert re.findall("WARNING (.*): /srv/uploads", done.output) == ["w1, w2"]

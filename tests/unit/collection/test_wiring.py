@@ -71,7 +71,7 @@ def test_the_firewall_and_the_smoke_test_get_every_nodes_addresses(tmp_path: Pat
             "m1": {
                 "ansible_host": "203.0.113.7",
                 "ansible_port": 2200,
-                "survey_host": {
+                "preflight_host": {
                     "ssh": {"ports": [2222], "connection": None},
                     "addresses": [interface("192.0.2.11"), interface("10.66.0.11", "eth1")],
                     "swarm": {**swarm, "node_addr": "10.66.0.11"},
@@ -79,7 +79,7 @@ def test_the_firewall_and_the_smoke_test_get_every_nodes_addresses(tmp_path: Pat
             },
             # Its name is its address.
             "192.0.2.21": {
-                "survey_host": {
+                "preflight_host": {
                     "ssh": {"ports": [22], "connection": None},
                     "addresses": [interface("192.0.2.21")],
                     "swarm": {**swarm, "node_addr": ""},
@@ -255,7 +255,7 @@ def test_retired_images_are_removed_only_from_nodes_that_have_them(tmp_path: Pat
     ]
     find = {"hosts": "managers", "gather_facts": False, "tasks": tasks}
     remove = play("release.yml", "Remove images that no release names any more")
-    hosts = {name: {"survey_host": {"images": images}} for name, images in nodes.items()}
+    hosts = {name: {"preflight_host": {"images": images}} for name, images in nodes.items()}
     done = Stage(tmp_path, answers).play([find, remove], hosts=hosts)
     assert done.code == 0, done.output
     (call,) = done.of("_release_clean_up")
@@ -422,8 +422,8 @@ def test_an_interrupted_upgrade_is_resumed(label: bool, tmp_path: Path) -> None:
     labels = {"monsterstack.swarm.maintenance": "active"} if label else {"zone": "a"}
     listed = [{"id": "1", "labels": {}}, {"id": "2", "labels": labels}]
     known = {
-        "survey_plan": {"primary": "m1", "node_ids": {"m1": "1", "w1": "2"}},
-        "survey_host": {"swarm": {"nodes": listed}},
+        "preflight_plan": {"primary": "m1", "node_ids": {"m1": "1", "w1": "2"}},
+        "preflight_host": {"swarm": {"nodes": listed}},
     }
     hosts = dict.fromkeys(("m1", "w1", "w2"), known)  # w2 is in no swarm
     done = Stage(tmp_path, {}).play([which], "-e", "do=upgrade", hosts=hosts)

@@ -1,6 +1,6 @@
 """A controller is replaceable: what it lacks is refused, given, kept or made, never in silence.
 
-The survey's own task runs here in a real playbook, on what host_info said of a running manager.
+The preflight's own task runs here in a real playbook, on what host_info said of a running manager.
 """
 
 from __future__ import annotations
@@ -84,10 +84,10 @@ STACKS = {
 }
 
 
-def survey_task() -> dict[str, Any]:
-    """The step of the role survey as it runs."""
-    file = str(PROJECT / "roles/survey/tasks/steps.yml")
-    return {"ansible.builtin.import_tasks": file, "vars": {"__survey_steps": ["credentials"]}}
+def preflight_task() -> dict[str, Any]:
+    """The step of the role preflight as it runs."""
+    file = str(PROJECT / "roles/preflight/tasks/steps.yml")
+    return {"ansible.builtin.import_tasks": file, "vars": {"__preflight_steps": ["credentials"]}}
 
 
 ROTATE = "ansible-playbook playbooks/rotate_secrets.yml"
@@ -125,11 +125,11 @@ class Controller:
     ) -> subprocess.CompletedProcess[str]:
         variables = {
             "ansible_connection": "local",
-            "survey_host": {
+            "preflight_host": {
                 "stacks": STACKS if stacks is None else stacks,
                 "secrets": list(secrets),
             },
-            "survey_plan": {
+            "preflight_plan": {
                 "exists": exists,
                 "cluster_id": CLUSTER if exists else None,
                 "primary": "m1",
@@ -139,7 +139,7 @@ class Controller:
         self.source.write_text(json.dumps({"managers": {"hosts": {"m1": variables}}}))
         names = "{{ __stack_secrets | monsterstack.swarm._secret_names(__stack, __secret_key) }}"
         tasks = [
-            survey_task(),
+            preflight_task(),
             {"ansible.builtin.debug": {"msg": "names={{ __names | combine(__kept) }}"}},
             {"ansible.builtin.debug": {"msg": "folder={{ credentials_folder }}"}},
         ]
@@ -149,9 +149,9 @@ class Controller:
             "vars_files": [str(PROJECT / "playbooks/vars/common.yml")],
             "vars": {
                 "__kept": "{{ lookup('monsterstack.swarm._context', 'kept_secrets') }}",
-                "survey_restore": False,
-                "survey_credentials": not ending,
-                "survey_ending": ending,
+                "preflight_restore": False,
+                "preflight_credentials": not ending,
+                "preflight_ending": ending,
                 "__names": names,
                 "stacks_dir": str(stacks_dir),
                 "stack": stack,
@@ -618,8 +618,8 @@ def test_a_teardown_is_rejected_if_it_would_delete_a_secrets_only_copy(
 
 def test_teardown_enables_the_check_for_irreplaceable_secrets() -> None:
     plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
-    (survey,) = [p for p in plays if p.get("ansible.builtin.import_playbook") == "preflight.yml"]
-    assert survey["vars"]["survey_ending"] is True
+    (preflight,) = [p for p in plays if p.get("ansible.builtin.import_playbook") == "preflight.yml"]
+    assert preflight["vars"]["preflight_ending"] is True
 
 
 # Each row: a file of the credentials folder, what is in it, what the refusal says of it.

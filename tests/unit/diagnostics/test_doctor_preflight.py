@@ -10,7 +10,10 @@ import textwrap
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.action import _preflight_report, _survey_steps
+from ansible_collections.monsterstack.swarm.plugins.action import (
+    _preflight_report,
+    _preflight_steps,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import doctor
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.from_preflight import (
     added,
@@ -39,30 +42,32 @@ def load(path):
 
 
 def test_the_doctor_skips_only_preflight_steps_without_checks():
-    """A stopped stack is rejected there, but only for playbooks that set survey_started."""
-    assert "survey_started" not in load("playbooks/site.yml")[0]["vars"]
+    """A stopped stack is rejected there, but only for playbooks that set preflight_started."""
+    assert "preflight_started" not in load("playbooks/site.yml")[0]["vars"]
     for step in _preflight_report.PREPARING:
-        source = textwrap.dedent(inspect.getsource(getattr(_survey_steps.ActionModule, f"_{step}")))
+        source = textwrap.dedent(
+            inspect.getsource(getattr(_preflight_steps.ActionModule, f"_{step}"))
+        )
         used = {node.attr for node in ast.walk(ast.parse(source)) if hasattr(node, "attr")}
         assert not used & {"_validate", "_call", "_warnings"}, step
-        assert source.count("RejectedError") == source.count("survey_started"), step
+        assert source.count("RejectedError") == source.count("preflight_started"), step
 
 
 def test_the_doctor_gives_preflight_the_inputs_of_site_yml():
     site = load("playbooks/site.yml")[0]["vars"]
     # These say what a run does, and not what it checks.
     acting = ("parts", "start", "roles", "skip_unreachable", "lock")
-    checking = {key: site[key] for key in site if key.removeprefix("survey_") not in acting}
+    checking = {key: site[key] for key in site if key.removeprefix("preflight_") not in acting}
     assert checking == _preflight_report.AS_SITE
 
 
 def test_the_doctor_repeats_the_same_steps_for_each_stack():
-    steps = load("roles/survey/tasks/each_stack.yml")[0]["vars"]["__survey_steps"]
+    steps = load("roles/preflight/tasks/each_stack.yml")[0]["vars"]["__preflight_steps"]
     assert tuple(steps) == _preflight_report.OF_EACH_STACK
 
 
 def test_the_doctor_checks_every_role_that_can_reject_a_setting():
-    roles = load("playbooks/site.yml")[0]["vars"]["survey_roles"]
+    roles = load("playbooks/site.yml")[0]["vars"]["preflight_roles"]
     needs = {role: str(load(f"roles/{role}/vars/main.yml")[f"{role}_needs"]) for role in roles}
     rejecting = [role for role, text in needs.items() if "refusals" in text]
     assert tuple(rejecting) == _preflight_report.REJECTING
@@ -128,17 +133,19 @@ def test_the_doctor_reports_the_warnings_and_errors_of_site_yml(tmp_path):
         services = {"web": {"image": "nginx:1", "ports": [port, "9000:90"]}}
         (tmp_path / "stacks" / name / "compose.yml").write_text(json.dumps({"services": services}))
     hosts = {
-        name: {"ansible_host": ADDRESSES[name], "survey_host": facts}
+        name: {"ansible_host": ADDRESSES[name], "preflight_host": facts}
         for name, facts in cluster.infos.items()
     }
     inventory = {"stacks": ["shop", "blog"], "stacks_dir": str(tmp_path / "stacks")}
 
     # Preflight of site.yml, with each host's own facts. These are too few for the roles.
     site = load("playbooks/site.yml")[:2]
-    site[0]["vars"]["survey_roles"] = []
+    site[0]["vars"]["preflight_roles"] = []
     stage = Stage(tmp_path, {f"{OURS}._stack_lock": [({}, {})]})
     action = "from ansible.plugins.action import ActionBase\nclass ActionModule(ActionBase):\n"
-    action += "    def run(self, tmp=None, task_vars=None): return dict(task_vars['survey_host'])\n"
+    action += (
+        "    def run(self, tmp=None, task_vars=None): return dict(task_vars['preflight_host'])\n"
+    )
     stage._put(stage.swarm / "plugins/action/_host_info.py", action)
     done = stage.play(site, "--check", hosts=hosts, **inventory)
     assert done.code != 0, done.output
@@ -184,7 +191,7 @@ def test_the_doctor_prints_the_command_for_each_pending_update(tmp_path):
     cluster.infos["m1"]["stacks"] = host.summarise_services(running)
     cluster.infos["w1"]["sources"] = {image + digest: "earlier"}
     hosts = {
-        name: {"ansible_host": ADDRESSES[name], "survey_host": facts}
+        name: {"ansible_host": ADDRESSES[name], "preflight_host": facts}
         for name, facts in cluster.infos.items()
     }
     hosts["w1"]["node_labels"] = {"postgres": "true"}
@@ -206,7 +213,7 @@ def test_a_run_detects_an_exposed_loopback_port_and_build_context_secrets(tmp_pa
     spec["EndpointSpec"] = {"Ports": [{"PublishedPort": 81, "TargetPort": 80}]}
     cluster.infos["m1"] |= {"stacks": host.summarise_services([{"Spec": spec}]), "ports": {}}
     hosts = {
-        name: {"ansible_host": ADDRESSES[name], "survey_host": facts}
+        name: {"ansible_host": ADDRESSES[name], "preflight_host": facts}
         for name, facts in cluster.infos.items()
     }
     plays = load("playbooks/doctor.yml")[-1:]

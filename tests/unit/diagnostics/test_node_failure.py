@@ -241,7 +241,7 @@ def test_only_missing_standby_images_are_pulled_and_a_failure_only_warns(tmp_pat
     }
     done = Stage(tmp_path, {f"{OURS}._standby_images": [({}, {"problems": ["no route"]})]}).play(
         [summary, play("release.yml", "Pull the images that nodes may have to run")],
-        hosts={name: {"survey_host": info(name) | host} for name, host in facts.items()},
+        hosts={name: {"preflight_host": info(name) | host} for name, host in facts.items()},
         stacks=["portainer"],
         registry_password="t0ken",
     )

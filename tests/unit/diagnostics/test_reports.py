@@ -172,7 +172,7 @@ def test_the_doctor_prints_each_finding_once(tmp_path: Path, works: bool) -> Non
     hosts = {
         name: {
             "ansible_host": ADDRESSES[name],
-            "survey_host": info,
+            "preflight_host": info,
             # Two of them worked in the background.
             "__node_checkup" if name == "m1" else "__node_checkup_late": seen.checkups[name],
         }

@@ -58,7 +58,7 @@ def details(document, rule, **facts):
 
 
 def describe(folder, definition, facts=None):
-    variables = {"groups": {"managers": ["m1"]}, "hostvars": {"m1": {"survey_host": facts}}}
+    variables = {"groups": {"managers": ["m1"]}, "hostvars": {"m1": {"preflight_host": facts}}}
     stack = {"name": "shop", "folder": str(folder)}
     return stack_inputs.describe(
         Templar(DataLoader(), variables), stack, Definition.of(definition), Asked(), {}

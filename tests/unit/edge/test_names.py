@@ -150,7 +150,7 @@ def test_only_an_uncovered_host_is_missing(cluster, env, labels):
 
 def test_a_new_host_is_ordered_if_the_running_edge_uses_acme(cluster):
     cluster.apply("shop", SHOP, ACME)
-    names = cluster.seen_by("blog", BLOG, survey_new_hosts=[BLOG, "192.0.2.1"])
+    names = cluster.seen_by("blog", BLOG, preflight_new_hosts=[BLOG, "192.0.2.1"])
     assert names.ordered == [BLOG]
     assert names.downgrades(names.running_env) == []
 
@@ -163,7 +163,7 @@ def test_a_guest_keeps_the_owners_names_that_have_no_route(cluster):
 
 def test_the_host_of_an_unlisted_stack_is_added_to_the_certificate(cluster):
     cluster.apply("shop", SHOP)
-    names = cluster.seen_by("preview", PREVIEW, listed=False, survey_new_hosts=[PREVIEW])
+    names = cluster.seen_by("preview", PREVIEW, listed=False, preflight_new_hosts=[PREVIEW])
     assert names.route_names().signed == [PREVIEW, SHOP]
 
 

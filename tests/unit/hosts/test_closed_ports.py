@@ -86,7 +86,7 @@ def test_the_doctor_names_only_members_with_open_ports():
 def test_members_outside_the_inventory_count_unless_the_run_replaces_them():
     members = [{"id": "guest", "addr": NODE[4]}, {"id": "old", "addr": STRANGER[4]}]
     swarm = {"nodes": members, "managers": [f"{STRANGER[4]}:2377"]}
-    hosts = {"m1": {"ansible_host": HOST[4], "survey_host": {"swarm": swarm}}}
+    hosts = {"m1": {"ansible_host": HOST[4], "preflight_host": {"swarm": swarm}}}
     assert node_set(hosts, ["m1"]) == [HOST[4], NODE[4], STRANGER[4]]
     assert node_set(hosts, ["m1"], ["old"]) == [HOST[4], NODE[4]]
 

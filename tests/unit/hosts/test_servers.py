@@ -348,7 +348,7 @@ def linked(name, mtu, cluster=None, settings="{}", **variables):
         {"address": f"10.0.0.{name[1]}", "interface": "eth1", "mtu": mtu},
     ]
     facts = machine(name, cluster, daemon_json=settings, addresses=addresses)
-    return {"ansible_host": f"10.0.0.{name[1]}", "survey_host": facts, **variables}
+    return {"ansible_host": f"10.0.0.{name[1]}", "preflight_host": facts, **variables}
 
 
 AT_1450 = '{"default-network-opts": {"overlay": {"com.docker.network.driver.mtu": "1450"}}}'
@@ -363,7 +363,7 @@ MTUS = {
 
 @pytest.mark.parametrize(("hosts", "mtu"), MTUS.values(), ids=MTUS)
 def test_a_new_cluster_uses_the_smallest_mtu_and_a_running_one_keeps_its_own(hosts, mtu):
-    hostvars = {one["survey_host"]["hostname"]: one for one in hosts}
+    hostvars = {one["preflight_host"]["hostname"]: one for one in hosts}
     assert swarm_mtu(hostvars, hostvars) == mtu
 
 

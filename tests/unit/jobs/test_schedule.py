@@ -136,10 +136,10 @@ def test_an_empty_schedule_does_not_change_the_hash_of_a_stack_file():
 def test_the_role_runs_on_reachable_and_on_demoted_managers(had, labels, hosts):
     plan = {"compose": {"services": {"mail": {"deploy": {"labels": labels}}}}}
     hostvars = {
-        "m1": {"survey_host": {"engine": {}, "has_schedules": had}, "stack_plan": plan},
-        "m2": {"survey_host": {"left_out": {}}},
-        "w1": {"survey_host": {"job_timer": None}},
-        "w2": {"survey_host": {"job_timer": True}},
+        "m1": {"preflight_host": {"engine": {}, "has_schedules": had}, "stack_plan": plan},
+        "m2": {"preflight_host": {"left_out": {}}},
+        "w1": {"preflight_host": {"job_timer": None}},
+        "w2": {"preflight_host": {"job_timer": True}},
     }
     hostvars["m1"]["swarm_repair_endpoints"] = False
     groups = {"swarm_primary": ["m1"], "managers": ["m1", "m2"], "workers": ["w1", "w2"]}
@@ -152,9 +152,9 @@ def test_the_role_runs_on_reachable_and_on_demoted_managers(had, labels, hosts):
 def test_the_role_runs_wherever_repairs_are_turned_on_or_off(setting, hosts):
     files = {"/usr/local/lib/swarm-jobs/repair-endpoints": ""}
     hostvars = {
-        "m1": {"survey_host": {"engine": {}}, **setting},
-        "w1": {"survey_host": {"engine": {}, "files": files}},
-        "w2": {"survey_host": {"left_out": {}}},
+        "m1": {"preflight_host": {"engine": {}}, **setting},
+        "w1": {"preflight_host": {"engine": {}, "files": files}},
+        "w2": {"preflight_host": {"left_out": {}}},
     }
     groups = {"swarm_primary": ["m1"], "managers": ["m1"], "workers": ["w1", "w2"]}
     assert job_hosts(hostvars, groups) == hosts

@@ -122,8 +122,8 @@ def test_the_node_set_has_every_literal_address_and_no_name() -> None:
     unset = {"ID": "m9", "Status": {"State": "unknown", "Addr": "0.0.0.0"}}
     manager["swarm"]["nodes"] = [host.summarise_node(node) for node in (listed, unset)]
     hostvars: dict[str, dict[str, Any]] = {
-        "m1": {"ansible_host": "203.0.113.7", "survey_host": manager},
-        "w1": {"ansible_host": "w1.example.org", "survey_host": info(*ONE)},
+        "m1": {"ansible_host": "203.0.113.7", "preflight_host": manager},
+        "w1": {"ansible_host": "w1.example.org", "preflight_host": info(*ONE)},
         "w2": {"ansible_host": "198.51.100.2", "swarm_advertise_address": "10.66.0.22"},
         "w9": {"ansible_host": "w9.example.org"},
     }

@@ -17,11 +17,11 @@ ANSWERS = {"ansible_connection": "local", "ansible_become": False}
 
 
 def look(folder: Path, machine: dict[str, Any], *words: str) -> str:
-    """What the survey's own play finds of w1, as cluster_plan reads it afterwards."""
+    """What the preflight's own play finds of w1, as cluster_plan reads it afterwards."""
     plays = yaml.safe_load((PROJECT / "playbooks/preflight.yml").read_text())
     (play,) = [one for one in plays if one["name"] == "Check the node that is declared dead"]
     play["vars_files"] = [str(PROJECT / "playbooks/vars/common.yml")]
-    seen = "w1 said {{ 'swarm' in hostvars['w1'].survey_host | default({}) }}"
+    seen = "w1 said {{ 'swarm' in hostvars['w1'].preflight_host | default({}) }}"
     after = {
         "hosts": "managers",
         "gather_facts": False,
@@ -62,7 +62,7 @@ def test_unresponsive_nodes_and_nodes_outside_the_swarm_are_skipped(tmp_path: Pa
         "gather_facts": False,
         "vars_files": [str(PROJECT / "playbooks/vars/common.yml")],
         "vars": {
-            "survey_plan": {"silent": ["w1"], "outside": ["w2"]},
+            "preflight_plan": {"silent": ["w1"], "outside": ["w2"]},
             "stacks_dir": str(PROJECT / "stacks"),
         },
         "tasks": [{"ansible.builtin.debug": {"msg": "present={{ __present }}"}}],

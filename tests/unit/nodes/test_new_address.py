@@ -27,11 +27,11 @@ def moved(nodes=(M1,), given=NEW):
     info = host("m1", "A", list(nodes)).info
     info = {**info, "addresses": [{"address": NEW, "interface": "eth0"}]}
     info["swarm"] = {**info["swarm"], "node_addr": OLD}
-    return {"ansible_host": given, "survey_host": info}
+    return {"ansible_host": given, "preflight_host": info}
 
 
 def hosts(manager, **workers):
-    others = {name: {"survey_host": one.info} for name, one in workers.items()}
+    others = {name: {"preflight_host": one.info} for name, one in workers.items()}
     groups = {"managers": ["m1"], "workers": list(workers)}
     variables = {"groups": groups, "hostvars": {"m1": manager, **others}}
     return inventory_hosts(variables, dict.fromkeys(groups))
@@ -68,7 +68,7 @@ def test_no_node_joins_at_the_former_address():
 @pytest.mark.parametrize(("told", "errors"), [([OLD], 1), ([NEW], 0), ([OLD, NEW], 0), ([], 0)])
 def test_no_node_joins_a_manager_that_was_restored_at_a_new_address(told, errors):
     manager = moved()
-    swarm = manager["survey_host"]["swarm"]
+    swarm = manager["preflight_host"]["swarm"]
     swarm |= {"node_addr": NEW, "managers": [f"{one}:2377" for one in told]}
     assert len(make_plan(hosts(manager, w1=host("w1")), Wishes(joins=True)).errors) == errors
 

@@ -151,7 +151,7 @@ def test_a_role_is_selected_by_its_own_or_inherited_tags_unless_skipped(
     ],
 )
 def test_every_stack_operation_skips_unreachable_nodes(name):
-    assert plays_of(f"{name}.yml")[0]["vars"]["survey_skip_unreachable"] is True
+    assert plays_of(f"{name}.yml")[0]["vars"]["preflight_skip_unreachable"] is True
 
 
 @pytest.mark.extended

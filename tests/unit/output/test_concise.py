@@ -132,7 +132,10 @@ def test_the_last_play_of_site_yml_repeats_no_verdict(tmp_path):
     hosts["w3"] = {**hosts["m1"], "stack": "edge"}
     for number, host in enumerate(hosts.values(), 1):
         inputs = {"hosts": [f"192.0.2.{number}"], "print_url": host["stack"] != "edge"}
-        host |= {"ansible_host": "127.0.0.1", "survey_inputs": {"stacks": {host["stack"]: inputs}}}
+        host |= {
+            "ansible_host": "127.0.0.1",
+            "preflight_inputs": {"stacks": {host["stack"]: inputs}},
+        }
     tasks = [{"group_by": {"key": "several_stacks"}}]
     plays = [{"hosts": "all", "gather_facts": False, "tasks": tasks}, {**last, "hosts": "m1"}]
     for stopped, expected in ((["off"], ["bad"]), (["off", "bad"], [])):

@@ -314,12 +314,12 @@ TASKS: dict[str, tuple[dict[str, Any], bool]] = {
     "a lock of a run that means to work": (
         {
             "monsterstack.swarm._stack_lock": {"state": "taken"},
-            "when": "survey_lock | length > 0 and x",
+            "when": "preflight_lock | length > 0 and x",
         },
         False,
     ),
     "the same, as this run does": (
-        {"monsterstack.swarm._stack_lock": {"state": "taken"}, "when": "survey_start and x"},
+        {"monsterstack.swarm._stack_lock": {"state": "taken"}, "when": "preflight_start and x"},
         True,
     ),
     "only with a word": (
@@ -335,7 +335,7 @@ TASKS: dict[str, tuple[dict[str, Any], bool]] = {
     "in a block": ({"block": [{"ansible.builtin.apt": {}}]}, True),
     "a role": ({"ansible.builtin.include_role": {"name": "x"}}, True),
     "a part of a role that looks": (
-        {"ansible.builtin.import_role": {"name": "x.survey", "tasks_from": "answering.yml"}},
+        {"ansible.builtin.import_role": {"name": "x.preflight", "tasks_from": "answering.yml"}},
         False,
     ),
     "a part of a role that works": (
@@ -350,7 +350,7 @@ TASKS: dict[str, tuple[dict[str, Any], bool]] = {
 def test_the_scanner_distinguishes_changing_tasks_from_read_only_ones(
     task: dict[str, Any], counts: bool
 ) -> None:
-    assert bool(changing_tasks([task], "x", {"survey_start"}, False, set())) == counts
+    assert bool(changing_tasks([task], "x", {"preflight_start"}, False, set())) == counts
 
 
 @pytest.mark.parametrize("playbook", READ_ONLY)

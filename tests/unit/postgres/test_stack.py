@@ -203,10 +203,10 @@ def test_site_releases_postgres_first_and_then_creates_the_database(tmp_path, re
     }
     web = {"image": "web:1", "environment": {"A": "$DATABASE_MAIN_URL"}, "secrets": ["dsn"]}
     file = {"services": {"web": web}, "secrets": {"dsn": {"content": "p=$DATABASE_MAIN_PASSWORD"}}}
-    survey, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
-    survey["vars"] = {**AS_SITE[0]["vars"], "survey_stacks": True}
+    preflight, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
+    preflight["vars"] = {**AS_SITE[0]["vars"], "preflight_stacks": True}
     done = release(
-        *(tmp_path, [survey, each_stack, AS_SITE[1]], "-v"),
+        *(tmp_path, [preflight, each_stack, AS_SITE[1]], "-v"),
         files={**PLAIN, "stack.yml": json.dumps(file), "definition.yml": json.dumps(definition)},
         stacks=["shop", "postgres"],
         node_labels={"postgres": "true"},

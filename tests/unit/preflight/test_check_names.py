@@ -32,7 +32,13 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.vocabul
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 NAMES = {*CHECKS, *RULES}
-PREFLIGHT = ("_command_line", "_survey_steps", "_preflight", "_cluster_plan", "_credentials_plan")
+PREFLIGHT = (
+    "_command_line",
+    "_preflight_steps",
+    "_preflight",
+    "_cluster_plan",
+    "_credentials_plan",
+)
 # The errors of these modules can be skipped, so a default name would be the wrong one.
 CHECK_FILES = ("preflight/*", "lint/*", "*/checks", "images/build_contexts", "registry/proxies")
 SELF_NAMING = ("preflight/hosts", "preflight/node_ports", "preflight/servers")

@@ -103,7 +103,11 @@ BROKEN = {"errors": [{}], "port": 0}
 STACKS = {
     "a canary without a probe": ({"canary": True}, {"probe": None}, "canary"),
     "a count without one": ({"fail_on_loss": True}, {"probe": None}, "fail_on_loss"),
-    "an unknown port": ({"fail_on_loss": True, "survey_from_record": True}, BROKEN, "fail_on_loss"),
+    "an unknown port": (
+        {"fail_on_loss": True, "preflight_from_record": True},
+        BROKEN,
+        "fail_on_loss",
+    ),
     "the registry's name": ({}, {"name": "registry"}, "stack"),
     "a missing hook": ({}, {"hooks": {"before": "a.yml"}}, "/s/definition.yml: hooks"),
     "a hook": ({}, {"hooks": {"before": "a.yml"}, "hook_files": {"before": "/s/a.yml"}}, None),

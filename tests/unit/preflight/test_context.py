@@ -46,12 +46,15 @@ def hosts(plan=None, groups=None, variables=None, **facts):
     found = {
         name: {
             "ansible_host": f"203.0.113.{number}",
-            "survey_host": {"hostname": name.upper(), "swarm": {"node_addr": f"10.0.0.{number}"}},
+            "preflight_host": {
+                "hostname": name.upper(),
+                "swarm": {"node_addr": f"10.0.0.{number}"},
+            },
             **(variables or {}),
         }
         for number, name in enumerate(("m1", "w1"), 1)
     }
-    found["m1"]["survey_host"] |= facts
+    found["m1"]["preflight_host"] |= facts
     groups = {**GROUPS, "swarm_primary": ["m1"], **(groups or {})}
     return Hosts(found, groups, {"primary": "m1", "exists": True, **(plan or {})})
 
@@ -73,8 +76,11 @@ RUNS = {
         {"lint_report": "/here/r.json", "backup_key_file": "/here/kept/backup_key"},
     ),
     "the managers' probe_from": ({"probe_from": "manager"}, {"asked_by": "nodes"}),
-    "several stacks": ({"listed": 2, "survey_stacks": True}, {"several_stacks": True}),
-    "one of them": ({"listed": 2, "survey_stacks": True, "stack": "a"}, {"several_stacks": False}),
+    "several stacks": ({"listed": 2, "preflight_stacks": True}, {"several_stacks": True}),
+    "one of them": (
+        {"listed": 2, "preflight_stacks": True, "stack": "a"},
+        {"several_stacks": False},
+    ),
     "one address": ({"virtual_address": "192.0.2.9/24"}, {"virtual_addresses": ["192.0.2.9/24"]}),
 }
 
@@ -166,11 +172,11 @@ def test_the_first_release_is_tested_through_the_edge_that_comes_with_it():
 
 
 LOCK, WORK = ["has_work", "needs_lock"], ["has_work"]
-SITE = {"survey_lock": "changes"}
+SITE = {"preflight_lock": "changes"}
 # Each row: variables, the plan, work_plan's result, locks in the cluster, the primary's groups.
 MARKS = {
     "no lock": ({}, {}, {}, [], []),
-    "always": ({"survey_lock": "cluster"}, {}, {}, [], ["needs_lock"]),
+    "always": ({"preflight_lock": "cluster"}, {}, {}, [], ["needs_lock"]),
     "nothing to do": (SITE, {}, {}, [], []),
     "a new cluster": (SITE, {"exists": False}, {}, [], WORK),
     "a node joins": (SITE, {"join_workers": ["w1"]}, {}, [], LOCK),
@@ -203,10 +209,10 @@ def test_a_storage_server_that_is_no_node_gets_work_with_the_nodes():
 @pytest.mark.parametrize(
     ("wish", "running", "state", "wakes"),
     [
-        ("survey_start", False, "unknown", True),
-        ("survey_start", True, "locked", False),
-        ("survey_unlock", True, "locked", True),
-        ("survey_unlock", False, "unknown", False),
+        ("preflight_start", False, "unknown", True),
+        ("preflight_start", True, "locked", False),
+        ("preflight_unlock", True, "locked", True),
+        ("preflight_unlock", False, "unknown", False),
     ],
 )
 def test_stopped_or_locked_engines_are_woken_only_on_request(wish, running, state, wakes):

@@ -122,7 +122,7 @@ def test_records_are_stored_once_and_the_first_project_wins():
 
 
 def test_a_guest_project_does_not_change_the_owners_job_timer():
-    host = {"swarm_repair_endpoints": True, "survey_host": {"engine": {}, "job_timer": True}}
+    host = {"swarm_repair_endpoints": True, "preflight_host": {"engine": {}, "job_timer": True}}
     groups = {"managers": ["m1"], "swarm_primary": ["m1"]}
     assert job_hosts({"m1": host}, groups) == ["m1"]
     assert job_hosts({"m1": host}, {**groups, "guest_project": ["m1"]}) == []

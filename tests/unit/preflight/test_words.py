@@ -176,13 +176,13 @@ def test_help_lists_the_playbooks_for_a_misspelt_one() -> None:
     assert said.startswith("playbook=scael: there is no such playbook. Use site.yml,")
 
 
-def test_every_playbook_with_a_rule_sets_survey_operation() -> None:
-    """A rule runs only if its playbook sets survey_operation."""
+def test_every_playbook_with_a_rule_sets_preflight_operation() -> None:
+    """A rule runs only if its playbook sets preflight_operation."""
     named = {}
     for name in PLAYBOOKS:
         file = PROJECT / "playbooks" / name.replace("rolling_update", "deploy")
         first = yaml.safe_load(file.read_text(encoding="utf-8"))[0]
-        if operation := first.get("vars", {}).get("survey_operation"):
+        if operation := first.get("vars", {}).get("preflight_operation"):
             named[name] = f"{operation}.yml"
     assert named == {f"{name}.yml": f"{name}.yml" for name in RULES}
 
@@ -307,11 +307,11 @@ def test_scale_explains_when_a_stack_has_no_scalable_service() -> None:
 
 
 def test_an_internal_variable_is_rejected_as_an_extra_variable() -> None:
-    """Overriding survey_operation would let teardown.yml run without confirmation."""
-    typed = ("-i", "inventory/local", "-e", "survey_operation=none")
+    """Overriding preflight_operation would let teardown.yml run without confirmation."""
+    typed = ("-i", "inventory/local", "-e", "preflight_operation=none")
     done = ansible_playbook("playbooks/teardown.yml", *typed)
     assert done.returncode == 2, done.stdout
-    assert "survey_operation: the playbooks set this themselves. Leave it out." in done.stdout
+    assert "preflight_operation: the playbooks set this themselves. Leave it out." in done.stdout
 
 
 def test_an_unknown_service_is_rejected_even_if_the_stack_builds_nothing() -> None:

@@ -80,8 +80,8 @@ class Checkout:
             "ansible_inventory_sources": [str(self.folder / "inventory")],
             "ansible_run_tags": ["all"],
             "ansible_skip_tags": [],
-            "survey_join": True,
-            "survey_release": True,
+            "preflight_join": True,
+            "preflight_release": True,
             **more,
         }
         known = {name: {"value": value, "since": since + 60} for name, value in in_force.items()}

@@ -20,7 +20,7 @@ def context(monkeypatch, is_rehearsal):
     variables = {
         "groups": {"managers": ["m1"]},
         "hostvars": {
-            "m1": {"survey_host": {"ports": [], "recovery": {"is_rehearsal": is_rehearsal}}}
+            "m1": {"preflight_host": {"ports": [], "recovery": {"is_rehearsal": is_rehearsal}}}
         },
         "monitoring_receivers": {"webhook_configs": [{"url": "http://127.0.0.1/alerts"}]},
         "monitoring_heartbeat": "http://127.0.0.1/beat",

@@ -1,6 +1,6 @@
 """site.yml changes the registry's service, logins and secrets only with the cluster's lock.
 
-The survey's plan and the role's own task run here as a dry run, on what host_info said.
+The preflight's plan and the role's own task run here as a dry run, on what host_info said.
 """
 
 from __future__ import annotations
@@ -25,10 +25,10 @@ LOGIN = {
 }
 
 
-# The role's own task for the lock; before it the plan by which the survey of site.yml takes it.
+# The role's own task for the lock; before it the plan by which the preflight of site.yml takes it.
 LOCK_TASKS = [
-    {f"{OURS}._work_plan": {"roles": ["registry"]}, "register": "survey_work"},
-    {"ansible.builtin.debug": {"msg": "planned={{ survey_work.lock }}"}},
+    {f"{OURS}._work_plan": {"roles": ["registry"]}, "register": "preflight_work"},
+    {"ansible.builtin.debug": {"msg": "planned={{ preflight_work.lock }}"}},
     {"ansible.builtin.import_role": {"name": f"{OURS}.registry", "tasks_from": "lock.yml"}},
 ]
 
@@ -51,9 +51,9 @@ def locks(tmp_path: Path, secrets: str, facts: dict[str, Any], **inputs: Any) ->
             "registry_mode": "external",
             "registry_manager": "m1",
             "registry_nodes": ["m1"],
-            "registry_host_info": "{{ survey_host }}",
-            "survey_plan": {"primary": "m1", "exists": True},
-            "survey_host": info,
+            "registry_host_info": "{{ preflight_host }}",
+            "preflight_plan": {"primary": "m1", "exists": True},
+            "preflight_host": info,
         },
         "tasks": LOCK_TASKS,
     }
@@ -172,8 +172,8 @@ TURNS = {
 
 
 def surveyed(tmp_path: Path, answers: Answers, *options: str, **variables: Any) -> Played:
-    """The survey of site.yml from its first look at the hosts on, and whose turn it is then."""
-    site, survey, in_turn = (
+    """The preflight of site.yml from its first look at the hosts on, and whose turn it is then."""
+    site, preflight, in_turn = (
         yaml.safe_load((PROJECT / "playbooks" / name).read_text())
         for name in ("site.yml", "preflight.yml", "in_turn.yml")
     )
@@ -184,7 +184,7 @@ def surveyed(tmp_path: Path, answers: Answers, *options: str, **variables: Any) 
         f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, {})],
     }
-    plays = [{**play, "vars": site[0]["vars"]} for play in survey[-2:]]
+    plays = [{**play, "vars": site[0]["vars"]} for play in preflight[-2:]]
     return Stage(tmp_path, {**usual, **answers}).play(
         [*plays, in_turn[0], TURNS],
         "--forks=1",  # m1 is looked at first

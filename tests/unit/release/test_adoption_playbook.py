@@ -159,8 +159,8 @@ def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
         "vars_files": [str(PROJECT / "playbooks/vars/common.yml")],
         "module_defaults": {f"group/{OURS}.engine": {"docker_host": f"unix://{tmp_path}/s"}},
     }
-    inputs = {"name": f"{OURS}.survey", "tasks_from": "inputs.yml"}
-    survey = {"name": "As the survey does", "ansible.builtin.import_role": inputs}
+    inputs = {"name": f"{OURS}.preflight", "tasks_from": "inputs.yml"}
+    preflight = {"name": "As the preflight does", "ansible.builtin.import_role": inputs}
     stack = {"name": f"{OURS}.stack", "rolespec_validate": False}  # as in the role release
     file = tmp_path / "managers/legacy/compose.yml"
     seen = f"{{{{ lookup('ansible.builtin.file', '{file}', rstrip=false) | hash('sha256') }}}}"
@@ -169,7 +169,7 @@ def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
         "tasks": [{"name": "The next site.yml", "ansible.builtin.import_role": stack}],
         "vars": {
             **wired["vars"],
-            "survey_host": {"files": {str(file): seen}},
+            "preflight_host": {"files": {str(file): seen}},
             "images_resolved": "{{ __inputs.known }}",
             "release_recorded": False,
             "release_keeps_images": False,
@@ -187,12 +187,12 @@ def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
     given = ["stack=legacy", f"stacks_dir={tmp_path}/stacks", *words]
     stage = tmp_path / f"stage{len(list(tmp_path.glob('stage*')))}"
     return Stage(stage, answers).play(
-        [{**common, "tasks": [survey]}, {**taking, **common}, *([next_run] if then else [])],
+        [{**common, "tasks": [preflight]}, {**taking, **common}, *([next_run] if then else [])],
         *(word for one in given for word in ("-e", one)),
         stack_dir=str(tmp_path / "managers"),
         secret_key="k",
-        survey_host={"files": {}},
-        survey_plan={"primary": "m1"},
+        preflight_host={"files": {}},
+        preflight_plan={"primary": "m1"},
     )
 
 

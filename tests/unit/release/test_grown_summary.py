@@ -49,8 +49,8 @@ def test_the_summary_shows_the_tasks_on_new_nodes(tmp_path, monkeypatch):
         return Stage(folder, answers)
 
     monkeypatch.setattr(recordings, "Stage", grown_stage)
-    survey, release = recordings.AS_SITE
-    plays = [survey, *role("survey", "changed_nodes.yml"), release]
+    preflight, release = recordings.AS_SITE
+    plays = [preflight, *role("preflight", "changed_nodes.yml"), release]
     done = recordings.release(tmp_path / "grown", plays, files=files)
     assert done.code == 0, done.output
     assert "web 3/3" in done.output

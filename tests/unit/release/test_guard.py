@@ -127,12 +127,18 @@ def test_a_misspelt_key_in_guard_work_is_rejected(tmp_path: Path) -> None:
 
 
 @pytest.mark.extended
-def test_a_misspelt_input_of_the_survey_role_is_rejected(tmp_path: Path) -> None:
+def test_a_misspelt_input_of_the_preflight_role_is_rejected(tmp_path: Path) -> None:
     """The operation would go on without the cluster's lock."""
-    wish = {"ansible.builtin.import_playbook": "preflight.yml", "vars": {"survey_lok": "cluster"}}
+    wish = {
+        "ansible.builtin.import_playbook": "preflight.yml",
+        "vars": {"preflight_lok": "cluster"},
+    }
     done = Stage(tmp_path, {}).play([wish])
     assert done.code == 2, done.output
-    assert "survey_lok: the role survey has no such input. Did you mean survey_lock?" in done.output
+    assert (
+        "preflight_lok: the role preflight has no such input. Did you mean preflight_lock?"
+        in done.output
+    )
     assert done.output.count("PLAY [") == 1, "the run went on after its first play"
 
 

@@ -147,9 +147,9 @@ def test_a_stack_waits_for_the_edge_but_not_for_another_stacks_job(tmp_path, mon
         for name, text in texts.items():
             (tmp_path / "stacks" / stack / name).write_text(text)
     monkeypatch.setattr(recordings, "Stage", gated_stage)
-    survey, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
-    survey["vars"] = {**recordings.AS_SITE[0]["vars"], "survey_stacks": True}
-    plays = [survey, each_stack, recordings.AS_SITE[1]]
+    preflight, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
+    preflight["vars"] = {**recordings.AS_SITE[0]["vars"], "preflight_stacks": True}
+    plays = [preflight, each_stack, recordings.AS_SITE[1]]
     shop = files("web", "migrate", before=["migrate"])
     done = recordings.release(tmp_path, plays, files=shop, stacks=["shop", "blog", "edge"])
     assert done.code == 0, done.output
@@ -166,14 +166,14 @@ def test_stacks_are_released_together_while_a_login_is_missing(tmp_path, monkeyp
     text = json.dumps({"services": {name: {"image": "web:1"} for name in ("web", "migrate")}})
     (tmp_path / "stacks/blog").mkdir(parents=True)
     (tmp_path / "stacks/blog/stack.yml").write_text(text)
-    survey, each_stack, *later = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
+    preflight, each_stack, *later = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
     login = next(play for play in later if play["name"].startswith("Log in"))
-    survey["vars"] = {**recordings.AS_SITE[0]["vars"], "survey_stacks": True}
-    check = {"that": f"survey_together.independent == {bool(others)}"}
+    preflight["vars"] = {**recordings.AS_SITE[0]["vars"], "preflight_stacks": True}
+    check = {"that": f"preflight_together.independent == {bool(others)}"}
     each_stack["tasks"].append({"ansible.builtin.assert": check})
     done = recordings.release(
         tmp_path,
-        [survey, each_stack, login],
+        [preflight, each_stack, login],
         files={"stack.yml": text, "definition.yml": "stack_definition: {before: [migrate]}"},
         stacks=["shop", "blog"],
         registry_host="registry.test",

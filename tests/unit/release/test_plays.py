@@ -17,7 +17,7 @@ from tests.unit.stand_ins import PROJECT
 NODES = {"managers": ["m1"], "workers": ["w1"]}
 ONE = {**NODES, "swarm_primary": ["m1"]}
 SEVERAL = {**ONE, "several_stacks": ["stack shop", "stack blog", "stack failed"]}
-SCHEDULED = {"m1": {"survey_host": {"engine": {}, "has_schedules": True}}, "w1": {}}
+SCHEDULED = {"m1": {"preflight_host": {"engine": {}, "has_schedules": True}}, "w1": {}}
 LATER_PLAYS = ("timer_hosts", "standby_hosts", "clean_up_hosts")
 
 
@@ -50,7 +50,9 @@ def test_a_stack_that_the_others_need_gets_the_first_batch(more, serial):
     ],
 )
 def test_only_independent_stacks_change_the_strategy(groups, together, strategy):
-    hostvars = {name: {"survey_together": together} for name in ("m1", *SEVERAL["several_stacks"])}
+    hostvars = {
+        name: {"preflight_together": together} for name in ("m1", *SEVERAL["several_stacks"])
+    }
     assert ReleasePlays(groups, hostvars, "the user's").strategy == strategy
 
 

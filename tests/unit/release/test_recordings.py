@@ -50,7 +50,7 @@ configs:
 AS_SITE = [
     {
         "import_playbook": "preflight.yml",
-        "vars": {"survey_credentials": True, "survey_release": True},
+        "vars": {"preflight_credentials": True, "preflight_release": True},
     },
     {"import_playbook": "release.yml", "vars": {"release_judges_first": True}},
 ]
@@ -142,9 +142,9 @@ def test_a_release_matches_its_recording(tmp_path, name):
 def test_one_run_deploys_several_stacks(tmp_path):
     (tmp_path / "stacks/blog").mkdir(parents=True)
     (tmp_path / "stacks/blog/stack.yml").write_text("services: {web: {image: 'web:1'}}")
-    survey, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
-    survey["vars"] = {**AS_SITE[0]["vars"], "survey_stacks": True}
-    done = release(tmp_path, [survey, each_stack, AS_SITE[1]], stacks=["shop", "blog"])
+    preflight, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
+    preflight["vars"] = {**AS_SITE[0]["vars"], "preflight_stacks": True}
+    done = release(tmp_path, [preflight, each_stack, AS_SITE[1]], stacks=["shop", "blog"])
     assert done.code == 0, done.output
     assert sorted(call["args"]["name"] for call in done.of("docker_stack")) == ["blog", "shop"]
 

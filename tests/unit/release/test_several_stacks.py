@@ -113,8 +113,8 @@ def test_a_stacks_host_is_reported_under_its_managers_name() -> None:
 def test_each_stack_is_validated_with_its_own_context(tmp_path: Path) -> None:
     """The first two plays of site.yml, for a new cluster."""
     plays = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
-    plays[0]["vars"]["survey_roles"] = ["swarm", "virtual_address"]
-    text = "{{ __run.stack }} has {{ survey_fits.services | sort | first }} on {{ __present }}."
+    plays[0]["vars"]["preflight_roles"] = ["swarm", "virtual_address"]
+    text = "{{ __run.stack }} has {{ preflight_fits.services | sort | first }} on {{ __present }}."
     plays[1]["tasks"].append({f"{OURS}.say": {"lines": text}})
     facts = info("m1", files={}, memory_bytes=2**33, disk_free_bytes=2**35, cpus=8)
     done = Stage(tmp_path, {f"{OURS}._host_info": [({}, facts)]}).play(

@@ -20,7 +20,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.summary
 )
 
 HOSTS: dict[str, dict[str, Any]] = {
-    "m1": {"zone": "a", "ansible_host": "192.0.2.1", "survey_host": {"hostname": "alpha"}},
+    "m1": {"zone": "a", "ansible_host": "192.0.2.1", "preflight_host": {"hostname": "alpha"}},
     "w1": {"zone": "b", "node_labels": {"disk": "ssd"}, "node_availability": "drain"},
 }
 
@@ -239,7 +239,7 @@ def test_a_node_address_comes_from_the_swarm_the_inventory_or_an_interface(
             {"family": "ipv4", "address": "10.0.0.7"},
         ],
     }
-    hostvars = {"n": {**host, "survey_host": {} if host.pop("gone", False) else info}}
+    hostvars = {"n": {**host, "preflight_host": {} if host.pop("gone", False) else info}}
     assert node_addresses(hostvars, ["n"]) == expected
 
 
@@ -249,7 +249,7 @@ def test_the_address_of_an_unresponsive_node_comes_from_the_node_list() -> None:
     listed = [{"hostname": "m3", "addr": "10.0.0.3"}, {"hostname": "m5", "addr": "0.0.0.0"}]
     seen = {"swarm": {"node_addr": "10.0.0.1", "nodes": listed}}
     hostvars: dict[str, dict[str, Any]] = {
-        "m1": {"survey_host": seen},
+        "m1": {"preflight_host": seen},
         "m3.example.org": {},
         "m4": {"ansible_host": "m4.example.org"},
         "m5": {"ansible_host": "10.0.0.5"},  # it led, without an advertise address

@@ -105,7 +105,7 @@ def test_teardown_checks_for_other_stacks_only_when_it_removes_the_swarm(
 def test_volumes_and_swarm_are_kept_unless_a_manager_removed_the_stack(
     removed: bool, tmp_path: Path
 ) -> None:
-    """The play before is passed over where the survey found no manager, or was skipped."""
+    """The play before is passed over where the preflight found no manager, or was skipped."""
     plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
     (play,) = [one for one in plays if one["name"] == "Remove its volumes"]
     known = {"groups": "swarm_primary", "stack_removed": {"removed": []}} if removed else {}
@@ -148,7 +148,7 @@ def test_no_manager_leaves_the_swarm_while_a_volume_is_in_use(tmp_path: Path) ->
     assert done.code == 2, done.output
     assert not done.of("docker_swarm"), done.output
     # A stopped engine must be found before the stack is removed, or the swarm stays behind.
-    hosts["w1"]["survey_host"] = {"engine": {"state": "stopped"}}
+    hosts["w1"]["preflight_host"] = {"engine": {"state": "stopped"}}
     done = stage.play([shown], *options, hosts=hosts)
     assert done.code == 0, done.output
     assert [call["host"] for call in done.of("docker_swarm")] == ["m1"], done.output
@@ -329,8 +329,11 @@ def test_each_node_is_cleaned_in_one_call_with_or_without_an_engine(node, tmp_pa
     primary = {"add_host": {"name": "m1", "groups": "swarm_primary", "stack_removed": removed}}
     (tmp_path / "stopped/mine").mkdir(parents=True)
     hosts = {
-        "m1": {"stack_dir": str(node.files), "survey_host": {"images": [OWN, OTHER, TAGGED]}},
-        "w1": {"stack_dir": f"{tmp_path}/stopped", "survey_host": {"engine": {"state": "stopped"}}},
+        "m1": {"stack_dir": str(node.files), "preflight_host": {"images": [OWN, OTHER, TAGGED]}},
+        "w1": {
+            "stack_dir": f"{tmp_path}/stopped",
+            "preflight_host": {"engine": {"state": "stopped"}},
+        },
     }
     plays = [{"hosts": "localhost", "tasks": [primary]}, play]
     done = Stage(tmp_path / "stage", {}).play(plays, "-e", "stack=mine volumes=true", hosts=hosts)

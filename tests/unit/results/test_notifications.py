@@ -115,7 +115,7 @@ def test_a_run_notifies_at_its_end_and_survives_a_broken_receiver(tmp_path):
     }
     tasks = [task("_release_plan"), task("_release_finish")]
     plays = [
-        {"import_playbook": "options.yml", "vars": {"survey_release": True}},
+        {"import_playbook": "options.yml", "vars": {"preflight_release": True}},
         {"hosts": "managers", "gather_facts": False, "tasks": tasks},
     ]
     with receiver() as (url, posts):

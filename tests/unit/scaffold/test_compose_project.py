@@ -174,14 +174,17 @@ def test_the_pipelines_files_do_not_collide_with_the_applications_files(tmp_path
 def test_a_dns_record_that_points_outside_the_cluster_gets_a_warning(monkeypatch, records, warns):
     answers = [(0, 0, 0, "", (address, 0)) for address in records]
     monkeypatch.setattr("socket.getaddrinfo", lambda *_query: answers)
-    node = {"ansible_host": "192.0.2.1", "survey_host": {"addresses": [{"address": "2001:db8::1"}]}}
+    node = {
+        "ansible_host": "192.0.2.1",
+        "preflight_host": {"addresses": [{"address": "2001:db8::1"}]},
+    }
     hosts = Hosts({"m1": node}, {"managers": ["m1"]}, {})
     *warnings, url = site_urls.lines(["blog.test", "*.blog.test"], hosts, ["192.0.2.9/24"])
     assert (len(warnings), url.split()[-1]) == (warns, "https://blog.test/")
 
 
 def test_a_rehearsal_advises_the_hosts_file_instead_of_a_dns_record():
-    node = {"ansible_host": "192.0.2.1", "survey_host": {"recovery": {"is_rehearsal": True}}}
+    node = {"ansible_host": "192.0.2.1", "preflight_host": {"recovery": {"is_rehearsal": True}}}
     advice, _url = site_urls.lines(["blog.test"], Hosts({"m1": node}, {"managers": ["m1"]}, {}), [])
     assert ("hosts file" in advice, "192.0.2.1" in advice) == (True, True)
 

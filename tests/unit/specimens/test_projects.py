@@ -30,19 +30,19 @@ def evaluated(project, expression, *words):
         stack: {"services": {"any": {"secrets": list(names.values())}}}
         for stack, names in NAMES.items()
     }
-    steps = str(PROJECT / "roles/survey/tasks/steps.yml")
+    steps = str(PROJECT / "roles/preflight/tasks/steps.yml")
     result = {"content": f"{{{{ ({expression}) | to_json }}}}", "dest": str(project / "result")}
     play = {
         "hosts": "m1",
         "gather_facts": False,
         "vars_files": [str(PROJECT / "playbooks/vars/common.yml")],
         "vars": {
-            "survey_host": {"stacks": stacks, "secrets": []},
-            "survey_plan": {"exists": True, "cluster_id": "old", "primary": "m1"},
-            "survey_credentials": True,
+            "preflight_host": {"stacks": stacks, "secrets": []},
+            "preflight_plan": {"exists": True, "cluster_id": "old", "primary": "m1"},
+            "preflight_credentials": True,
         },
         "tasks": [
-            {"ansible.builtin.import_tasks": steps, "vars": {"__survey_steps": ["credentials"]}},
+            {"ansible.builtin.import_tasks": steps, "vars": {"__preflight_steps": ["credentials"]}},
             {"ansible.builtin.copy": result},
         ],
     }

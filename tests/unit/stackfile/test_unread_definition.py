@@ -52,8 +52,8 @@ def test_removing_the_swarm_is_rejected_with_an_invalid_definition(tmp_path):
 
 @pytest.mark.parametrize("key", ["pins", "derived_secrets"])
 def test_a_rollback_takes_secrets_and_tag_from_the_record(tmp_path, key):
-    wishes = {"survey_from_record": True, "survey_release": True}
-    again = {"name": f"{OURS}.survey", "tasks_from": "inputs.yml"}
+    wishes = {"preflight_from_record": True, "preflight_release": True}
+    again = {"name": f"{OURS}.preflight", "tasks_from": "inputs.yml"}
     kept = "{{ lookup('monsterstack.swarm._context', 'kept_secrets') }}"
     shown = {"values": "{{ __stack_secrets }}", "kept": kept}
     release = {

@@ -100,7 +100,7 @@ class Run:
         return [task(1, "n2"), task(2, "n2")] if path == "/tasks" else nodes
 
     def data(self, known=None, rules=None, **variables):
-        hostvars = {name: {"survey_host": one} for name, one in (known or facts()).items()}
+        hostvars = {name: {"preflight_host": one} for name, one in (known or facts()).items()}
         groups = {"managers": ["m1"], "workers": ["w1"]}
         data = container_data.ContainerData(
             self, {"groups": groups, "hostvars": hostvars, **variables}
@@ -232,7 +232,7 @@ def test_a_rejection_ends_with_one_command(run):
     [
         (Mode.SAVE, {}, [UPLOADS], SAVED),
         (Mode.REMOVE, {}, [DATABASE], SAVED),
-        (Mode.REJECT, {"survey_recovers": True}, [DATABASE], SAVED),
+        (Mode.REJECT, {"preflight_recovers": True}, [DATABASE], SAVED),
         (Mode.REJECT, {}, [SNAPSHOT], SAVED),
         (Mode.SAVE, {"skip_checks": "container-data"}, [UPLOADS], []),
         (Mode.DELETE, {}, [UPLOADS], []),
@@ -365,7 +365,7 @@ ACTION = "monsterstack.swarm._container_data"
 SHOP = {"__stack": "shop", "stack_name": "shop", "stack_saves_data": False}
 DRAINED = {"specs": [{"hostname": "w1", "availability": "drain"}]}
 RELABELLED = {"specs": [{"hostname": "w1", "labels": {"disk": "hdd"}}]}
-PLAN = {"survey_plan": {"exists": True}, "__managers": ["m1"]}
+PLAN = {"preflight_plan": {"exists": True}, "__managers": ["m1"]}
 # A file with the task, the variables that it reads, and the database's level or "saved".
 COMMANDS = [
     ("playbooks/restart.yml", SHOP, "error"),
@@ -380,7 +380,7 @@ COMMANDS = [
     ("playbooks/tasks/volumes_replace.yml", {"__plan": {"stop": ["shop_web"]}}, "error"),
     (
         "playbooks/tasks/volumes_replace.yml",
-        {"__plan": {"stop": ["shop_web"]}, "survey_recovers": True},
+        {"__plan": {"stop": ["shop_web"]}, "preflight_recovers": True},
         "saved",
     ),
     ("roles/archive/tasks/make.yml", {"archive_plan": {"copied_from": "w1"}}, "error"),
@@ -413,7 +413,7 @@ def test_each_command_is_rejected_or_saves_a_copy_without_any_setting(tmp_path):
     (folder / "compose.yml").write_text("services: {web: {image: web}}")
     known = json.loads(json.dumps(facts(constraints=["node.labels.disk == ssd"])))
     inventory = {
-        group: {"hosts": {name: {"survey_host": known[name]}}}
+        group: {"hosts": {name: {"preflight_host": known[name]}}}
         for group, name in (("managers", "m1"), ("workers", "w1"))
     }
     inventory["all"] = {"vars": {"stacks_dir": str(folder.parent), "stack": "monsterstack"}}
@@ -439,7 +439,10 @@ def test_each_command_is_rejected_or_saves_a_copy_without_any_setting(tmp_path):
 @pytest.mark.parametrize(("stack", "count"), [("shop", 1), ("blog", 0)])
 def test_the_tasks_with_data_are_counted_without_a_rejection(run, stack, count):
     args = {name: option.get("default") for name, option in SPEC.items()}
-    variables = {"groups": {"workers": ["w1"]}, "hostvars": {"w1": {"survey_host": facts()["w1"]}}}
+    variables = {
+        "groups": {"workers": ["w1"]},
+        "hostvars": {"w1": {"preflight_host": facts()["w1"]}},
+    }
     result = ActionModule.work(run, args | {"stack": stack, "mode": "count"}, variables)
     assert result == {"changed": False, "tasks": count}
 

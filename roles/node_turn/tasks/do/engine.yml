@@ -4,4 +4,4 @@
     name: monsterstack.swarm.docker_engine
     tasks_from: configure.yml
   vars:
-    docker_engine_host: "{{ survey_host }}"
+    docker_engine_host: "{{ preflight_host }}"

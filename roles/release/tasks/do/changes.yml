@@ -6,7 +6,7 @@
     apply:
       tags: [images, stack]
   # If another run holds the lock, the task that locks the stack waits or fails.
-  when: __stack not in __cluster.stopped and __stack in survey_host.releases and __stack ~ '_lock' not in survey_host.locks
+  when: __stack not in __cluster.stopped and __stack in preflight_host.releases and __stack ~ '_lock' not in preflight_host.locks
   tags: [images, stack]
 
 - name: End here if nothing has changed

@@ -4,7 +4,7 @@
   block:
     - name: Read what runs now
       ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: running.yml
 
     # Skipped in check mode: for the registry's name.

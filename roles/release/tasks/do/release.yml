@@ -22,7 +22,7 @@
 
     - name: Resolve the stack configuration
       ansible.builtin.import_role:
-        name: monsterstack.swarm.survey
+        name: monsterstack.swarm.preflight
         tasks_from: inputs.yml
       tags: [images, stack]
 

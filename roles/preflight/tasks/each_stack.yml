@@ -1,0 +1,12 @@
+---
+# Called by name, for the hosts that stand for several stacks. Preflight has validated only the first stack.
+- name: Validate each stack
+  ansible.builtin.import_tasks: steps.yml
+  vars:
+    __preflight_steps: [inventory, hosts, credentials]
+
+- name: Validate the stacks together
+  monsterstack.swarm._preflight_steps:
+    steps: [together]
+  run_once: true
+  register: preflight_together

@@ -1,8 +1,0 @@
----
-# Called by name, before any host is contacted.
-- name: Validate the inventory and the stack
-  monsterstack.swarm._survey_steps:
-    steps: [inputs, inventory]
-  register: survey_inputs
-  run_once: true
-  delegate_to: localhost  # the connection variables of the node may be what is wrong

@@ -1,6 +1,0 @@
----
-# Called by name, by a run that has taken the stack's lock: what runs may have changed meanwhile.
-- name: Resolve the stack configuration
-  monsterstack.swarm._survey_steps:
-    steps: [inputs]
-  register: survey_inputs
