@@ -13,12 +13,12 @@ from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.plugins.loader import lookup_loader
 
 from ..module_utils.backup import checks as backups
-from ..module_utils.lint.inventory import check_nobody
 from ..module_utils.model.check_names import VARIABLE as SKIP_CHECKS
 from ..module_utils.model.check_names import check_skipped, named, rejections
 from ..module_utils.model.findings import Finding, error
 from ..module_utils.model.registries import check_own_registry
 from ..module_utils.preflight import command_line
+from ..module_utils.preflight.inventory import check_nobody
 from ..module_utils.preflight.refusals import (
     READING_THE_STACK,
     Asked,

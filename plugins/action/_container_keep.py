@@ -11,10 +11,10 @@ from ..module_utils.engine import lock
 from ..module_utils.volumes.container_data import keep_command
 from ..plugin_utils import _compat
 from ..plugin_utils.output import printing
+from ..plugin_utils.release import further_run
 from ..plugin_utils.release.run_locks import RunLocks
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.runtime.variables import Variables
-from ..plugin_utils.scaffold import further_run
 
 SPEC: dict[str, Any] = {
     "stack": {"type": "str", "required": True},

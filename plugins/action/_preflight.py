@@ -14,7 +14,16 @@ from ansible.errors import AnsibleError
 from ansible.plugins.loader import lookup_loader
 
 from ..module_utils.credential.plan import VARIABLES
-from ..module_utils.lint.inventory import (
+from ..module_utils.model import bundled
+from ..module_utils.model.check_names import named, rejections, skipped
+from ..module_utils.model.findings import Finding, Level, error
+from ..module_utils.model.hosts import InventoryHost, inventory_host
+from ..module_utils.model.lint_rules import excused
+from ..module_utils.model.ports import DATA_PORT
+from ..module_utils.postgres.checks import check_members, check_relabelling
+from ..module_utils.preflight import servers
+from ..module_utils.preflight.edge import check_edge_nodes, check_led, check_shared_address
+from ..module_utils.preflight.inventory import (
     check_addresses,
     check_firewall,
     check_group_names,
@@ -26,15 +35,6 @@ from ..module_utils.lint.inventory import (
     check_ports,
     check_service_names,
 )
-from ..module_utils.model import bundled
-from ..module_utils.model.check_names import named, rejections, skipped
-from ..module_utils.model.findings import Finding, Level, error
-from ..module_utils.model.hosts import InventoryHost, inventory_host
-from ..module_utils.model.lint_rules import excused
-from ..module_utils.model.ports import DATA_PORT
-from ..module_utils.postgres.checks import check_members, check_relabelling
-from ..module_utils.preflight import servers
-from ..module_utils.preflight.edge import check_edge_nodes, check_led, check_shared_address
 from ..module_utils.preflight.nodes import Wanted, check_nodes
 from ..module_utils.preflight.stacks import check_together
 from ..module_utils.preflight.variables import (

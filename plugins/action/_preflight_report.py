@@ -11,11 +11,12 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ..module_utils.comparison import waiting
 from ..module_utils.diagnostics import newer_images
 from ..module_utils.diagnostics.from_preflight import PLAN
 from ..module_utils.images import build_contexts
 from ..module_utils.images.resolution import changed_sources
-from ..module_utils.lint import public_ports, waiting
+from ..module_utils.lint import public_ports
 from ..module_utils.model import bundled
 from ..module_utils.model.check_names import named
 from ..module_utils.model.findings import Finding, Level, error, warning

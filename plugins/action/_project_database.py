@@ -29,9 +29,10 @@ from ..plugin_utils.output import printing
 from ..plugin_utils.preflight.container_data import ContainerData
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.projects import Projects
+from ..plugin_utils.release import further_run
 from ..plugin_utils.release.stack_reader import read_stack
 from ..plugin_utils.runtime.controller_action import ControllerAction
-from ..plugin_utils.scaffold import further_run, project, stack_list
+from ..plugin_utils.scaffold import project, stack_list
 from ..plugin_utils.scaffold.compose_project import listed_files
 from ..plugin_utils.stackfile.selection import defined
 

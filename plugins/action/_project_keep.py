@@ -31,8 +31,9 @@ from ..plugin_utils.applications.shared_folders import ServiceMounts
 from ..plugin_utils.output import printing, questions
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.skip_checks import skip_checks
+from ..plugin_utils.release import further_run
 from ..plugin_utils.runtime.controller_action import ControllerAction
-from ..plugin_utils.scaffold import further_run, override_volumes, project
+from ..plugin_utils.scaffold import override_volumes, project
 
 WORDS = ("path", "service", "task", "to_folder")
 STATES = ["planned", "decided", "released", "verified"]

@@ -36,9 +36,8 @@ from ..plugin_utils.preflight import recoveries
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.projects import Projects
 from ..plugin_utils.preflight.skip_checks import RECOVERS
-from ..plugin_utils.release import stack_reader
+from ..plugin_utils.release import further_run, stack_reader
 from ..plugin_utils.runtime.controller_action import ControllerAction
-from ..plugin_utils.scaffold import further_run
 from ..plugin_utils.stackfile.selection import listed_stacks
 
 STEPS = (

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ..module_utils.comparison import waiting
 from ..module_utils.images import standby
 from ..module_utils.images.resolution import changed_sources
-from ..module_utils.lint import waiting
 from ..module_utils.model.addresses import HOST_INFO
 from ..plugin_utils.output import printing
 from ..plugin_utils.release.summary import summary

@@ -25,8 +25,8 @@ from ..plugin_utils.preflight import replacements
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.projects import Projects
 from ..plugin_utils.preflight.skip_checks import RECOVERS
+from ..plugin_utils.release import further_run
 from ..plugin_utils.runtime.controller_action import ControllerAction
-from ..plugin_utils.scaffold import further_run
 
 STEPS = ("replace", "remove", "consent", "join", "build", "targets", "check", "report")
 SPEC: dict[str, Any] = {

@@ -408,10 +408,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.comparison import cluster as comparison
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.transient import retried
 from ..module_utils.images import data_images
-from ..module_utils.lint import comparison
 from ..module_utils.records import pipelines
 from ..module_utils.records import store as records
 from ..module_utils.release import staging

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The differences between a stack file and the cluster. lint/comparison.py finds them."""
+"""The differences between a stack file and the cluster. comparison/cluster.py finds them."""
 
 from __future__ import annotations
 

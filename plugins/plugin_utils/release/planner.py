@@ -10,13 +10,14 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
+from ...module_utils.comparison import cluster as comparison
 from ...module_utils.edge.isolation import DigestOf, Move
 from ...module_utils.engine import observation
 from ...module_utils.engine.client import Engine, stack_filter
 from ...module_utils.engine.manager_tools import Tools
 from ...module_utils.images import configs as image_configs
 from ...module_utils.lint import cluster as cluster_lint
-from ...module_utils.lint import comparison, database_images, hidden_code
+from ...module_utils.lint import database_images, hidden_code
 from ...module_utils.model.codec import decode
 from ...module_utils.model.references import REFERENCE
 from ...module_utils.records import pipelines

@@ -16,7 +16,6 @@ from ansible.template import Templar
 
 from ...module_utils.jobs import schedules
 from ...module_utils.lint import database_images
-from ...module_utils.lint.inventory import check_tags
 from ...module_utils.model import bundled
 from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.model.codec import encode
@@ -24,6 +23,7 @@ from ...module_utils.model.findings import Finding, error
 from ...module_utils.preflight import definition_names
 from ...module_utils.preflight.definition_keys import check_evaluated
 from ...module_utils.preflight.edge import check_edge_values
+from ...module_utils.preflight.inventory import check_tags
 from ...module_utils.preflight.refusals import typed_replicas
 from ...module_utils.preflight.stacks import check_pins
 from ...module_utils.preflight.variables import check_overrides, check_services

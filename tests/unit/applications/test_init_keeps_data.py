@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import inventory
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import inventory
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose import parse
 from tests.unit.applications.test_init_for_servers import DB, OVERRIDE, WEB, Site, compose
 from tests.unit.oracles import needs_compose

@@ -10,14 +10,14 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import (
+    cluster as comparison,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import from_preflight
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import resolution as images
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import cluster as cluster_lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import (
-    comparison,
-    public_ports,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import public_ports
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import run
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history

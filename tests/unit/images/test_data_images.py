@@ -7,12 +7,12 @@ import json
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import (
+    cluster as comparison,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.dialect.mounts import volume_key
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import data_images
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import (
-    comparison,
-    database_images,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import database_images
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.facts import Image
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history, rollback

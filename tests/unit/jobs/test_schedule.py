@@ -7,9 +7,11 @@ from types import SimpleNamespace
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import (
+    cluster as comparison,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.next_run import next_run
 from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs import schedules
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import refusals
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose_values import (

@@ -2,12 +2,12 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.inventory import (
-    check_addresses,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import addresses, hosts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.hosts import (
     _check_swarm_address,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.inventory import (
+    check_addresses,
 )
 
 TUNNEL = {"ansible_host": "127.0.0.1", "ansible_port": 2222}

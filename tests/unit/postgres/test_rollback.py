@@ -4,7 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
+from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import (
+    cluster as comparison,
+)
 from tests.unit.release import rehearsed_swarm as releases
 
 pytestmark = [

@@ -15,7 +15,15 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.capacity i
     check_capacity,
     room_lines,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.inventory import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import placement
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.hosts import (
+    check_hosts,
+    check_pool,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.inventory import (
     check_addresses,
     check_firewall,
     check_group_names,
@@ -26,14 +34,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.inventory 
     check_ports,
     check_service_names,
     check_tags,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model import placement
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
-from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.hosts import (
-    check_hosts,
-    check_pool,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.variables import (
     check_overrides,

@@ -11,12 +11,12 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.certificat
     issue,
     make_ca,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.inventory import (
-    check_host_variables,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import conditions
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.definition_keys import (
     check_evaluated,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.inventory import (
+    check_host_variables,
 )
 
 NOW = datetime.datetime.now(datetime.UTC)

@@ -10,8 +10,10 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import inventory
-from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import conditions
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import (
+    conditions,
+    inventory,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.refusals import (
     Asked,
     Stack,

@@ -8,8 +8,10 @@ from pathlib import Path
 
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import (
+    cluster as comparison,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import rehearsal
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (

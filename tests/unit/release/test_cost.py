@@ -14,6 +14,9 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.action._release_finish import newly_retired
 from ansible_collections.monsterstack.swarm.plugins.action._release_summary import registry_hosts
+from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import (
+    cluster as comparison,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     commands,
     manager_tools,
@@ -25,7 +28,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.manager_tools import Tools
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.observation import request
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import cluster as cluster_lint
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import store as records
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import (

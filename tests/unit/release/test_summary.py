@@ -6,14 +6,14 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.inventory import (
-    check_placement_variables,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import (
     InventoryHost,
     inventory_labels,
     node_addresses,
     node_specs,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.inventory import (
+    check_placement_variables,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.summary import (
     release_summary,

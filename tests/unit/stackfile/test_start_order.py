@@ -8,8 +8,10 @@ from types import SimpleNamespace
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import (
+    cluster as comparison,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import comparison
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL

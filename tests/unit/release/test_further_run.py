@@ -7,7 +7,7 @@ from unittest.mock import MagicMock
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import further_run
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import further_run
 
 
 @pytest.mark.parametrize(

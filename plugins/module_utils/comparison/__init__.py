@@ -1,0 +1,1 @@
+"""Compare a stack file or a recorded release with what the cluster runs."""
