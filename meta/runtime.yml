@@ -5,18 +5,27 @@ requires_ansible: ">=2.19.0"
 action_groups:
   engine: # all that ask the Docker Engine, by docker_host
     - _certificate_wait
+    - _cis_checks
     - _container_save
     - _database_handover
     - _database_moved
     - _database_reopen
+    - _engine_start
     - _engine_unit
+    - _host_info
+    - _image_info
     - _images_supply
+    - _job_absent
+    - _node_archive
     - _node_certificate
+    - _node_checkup
+    - _node_drain
     - _postgres_seed
     - _project_owners
     - _recovery_data
     - _recovery_state
     - _registry_expire
+    - _registry_login_info
     - _registry_prune
     - _registry_refill
     - _release_clean_up
@@ -24,12 +33,30 @@ action_groups:
     - _release_plan
     - _replacement_state
     - _scheduled_jobs
+    - _service_logins
+    - _service_restart
+    - _service_spread
+    - _stack_absent
+    - _stack_adoption
     - _stack_data
     - _stack_hold
+    - _stack_lint
+    - _stack_lock
+    - _stack_logs_info
     - _stack_obstacles
+    - _stack_release
+    - _stack_secrets
     - _stack_spread
+    - _stack_state
     - _stack_workers
     - _standby_images
+    - _swarm_ca
+    - _swarm_info
+    - _swarm_members
+    - _swarm_nodes
+    - _swarm_settings
+    - _swarm_twins
+    - _swarm_unlock
     - _task_cause_info
     - _task_stats_info
     - _volume_backup_info
@@ -40,34 +67,7 @@ action_groups:
     - _volume_probe
     - _volume_restore
     - _volume_services
-    - _cis_checks
-    - _engine_start
-    - _host_info
-    - _image_info
-    - _job_absent
-    - _node_archive
-    - _node_checkup
-    - _node_drain
-    - _registry_login_info
-    - _service_logins
-    - _service_restart
-    - _service_spread
-    - _stack_absent
-    - _stack_adoption
-    - _stack_lint
-    - _stack_lock
-    - _stack_logs_info
-    - _stack_release
-    - _stack_secrets
-    - _stack_state
     - stack_verdict
-    - _swarm_ca
-    - _swarm_info
-    - _swarm_members
-    - _swarm_nodes
-    - _swarm_settings
-    - _swarm_twins
-    - _swarm_unlock
 
 # Modules without an action of their own share one. _print_failure prints why the module fails. _volume_restore also
 # prints its events. service_spread also renews the run's locks, and prints the lines of the result.

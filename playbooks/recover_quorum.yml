@@ -55,7 +55,8 @@
   post_tasks:
     - name: Print the recovered cluster
       monsterstack.swarm.say:
-        lines: "{{ ['The swarm ' ~ recover_quorum_plan.cluster_id ~ ' has a quorum again: ' ~ (ansible_play_hosts | select('in', __managers) | join(', ')) ~ '.']
+        lines: "{{ ['The swarm ' ~ recover_quorum_plan.cluster_id ~ ' has a quorum again: '
+          ~ (ansible_play_hosts | select('in', __managers) | join(', ')) ~ '.']
           + (recover_quorum_twins.removed | map(attribute='id') | map('regex_replace', '^', 'removed the dead entry '))
           + hostvars.localhost.__recovery.notices }}"
       run_once: true

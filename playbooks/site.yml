@@ -292,12 +292,12 @@
         take_over: "{{ data | default('') == 'lost' and not preflight_replace | default(false) }}"  # not for node_replace.yml
         include: "{{ volume_backup_include | default([], true) }}"
         exclude: "{{ volume_backup_exclude | default([], true) }}"
-      register: __surveyed
+      register: __regathered
       tags: [stack, volume_backup]
 
     - name: Print the data without a backup
       monsterstack.swarm.say:
-        lines: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars) | map(attribute='__surveyed', default={})))
+        lines: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars) | map(attribute='__regathered', default={})))
           | monsterstack.swarm._backup_gaps }}"
       run_once: true
       tags: [stack, volume_backup]

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 name: _backup_gaps
 short_description: "[PRIVATE] Warnings about the data that no backup takes"
 description:
-  - Takes the results of M(monsterstack.swarm._volume_backup) with V(preflight), by host.
+  - Takes the results of C(_volume_backup) with V(preflight), by host.
 """
 
 from collections.abc import Callable, Mapping

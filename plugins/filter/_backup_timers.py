@@ -9,7 +9,7 @@ name: _backup_timers
 short_description: "[PRIVATE] What a host needs for scheduled backups"
 description:
   - Validates the inputs of the role C(volume_backup), and compares them with the C(files) and
-    C(stopped_units) of M(monsterstack.swarm._host_info).
+    C(stopped_units) of C(_host_info).
   - The result's C(config) holds the repository's password.
 """
 

@@ -6,50 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _firewall_rules
-version_added: 0.1.0
-short_description: "[INTERNAL] The rules of a node's firewall, as nftables reads them"
+short_description: "[PRIVATE] The rules of a node's firewall, as nftables reads them"
 description:
   - Closes the host to all but SSH, ICMP, answers of DHCP and, for the nodes, the ports of Swarm.
   - Of what is published, some ports are for nodes alone and the others for the networks named.
   - A name instead of an address is an error, since nftables would look it up at each boot.
-positional: _input
-options:
-  _input:
-    description: Addresses of all nodes.
-    type: list
-    elements: str
-    required: true
-  ssh_ports:
-    description: Ports that SSH comes in by.
-    type: list
-    elements: int
-    required: true
-  data_port:
-    description: UDP port of the overlay networks.
-    type: int
-    required: true
-    default: []
-  peer_ports:
-    description: TCP ports of the host itself that the nodes may reach, beside Swarm's.
-    type: list
-    elements: int
-    default: []
-  published_from:
-    description: Networks that may reach the other published ports.
-    type: list
-    elements: str
-    default: [0.0.0.0/0, "::/0"]
-  extra:
-    description: Rules of nftables for what comes in, before the others.
-    type: list
-    elements: str
-    default: []
-"""
-
-RETURN = r"""
-_value:
-  description: The file.
-  type: str
 """
 
 from collections.abc import Callable

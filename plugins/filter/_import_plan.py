@@ -9,7 +9,7 @@ name: _import_plan
 short_description: "[PRIVATE] Decide which node gets the data of an import"
 description:
   - Takes the fields of C(Request), and C(target) and C(seen) of
-    M(monsterstack.swarm._volume_import).
+    C(_volume_import).
 """
 
 from collections.abc import Callable

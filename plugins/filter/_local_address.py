@@ -6,28 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _local_address
-version_added: 0.1.0
-short_description: "[INTERNAL] An address that a host itself has"
+short_description: "[PRIVATE] An address that a host itself has"
 description:
   - The address given, where one of the host's interfaces has it. Else the one that the host has in
     its Swarm, else its first one.
   - The address by which the world reaches a host (NAT, a name) need not be one that it has.
-positional: _input, given
-options:
-  _input:
-    description: What P(monsterstack.swarm._host_info#module) said of the host.
-    type: dict
-    required: true
-  given:
-    description: The address wished for.
-    type: str
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: The address.
-  type: str
 """
 
 from collections.abc import Callable

@@ -6,36 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _maintenance_page
-version_added: 0.1.0
-short_description: "[INTERNAL] Labels that lead a stack's visitors to the edge's own page"
+short_description: "[PRIVATE] Labels that lead a stack's visitors to the edge's own page"
 description:
   - They belong to a service of the network C(edge). While it is there, they count more than the
     routes of the stack.
-positional: _input, stack
-options:
-  _input:
-    description: Labels of the stack's routes by the names of its services.
-    type: dict
-    required: true
-  stack:
-    description: Name of the stack.
-    type: str
-    required: true
-  message:
-    description: What the page says, as plain text. Without it that is what the edge has for it.
-    type: str
-    default: ''
-  allow:
-    description: Addresses and networks of those who go on seeing the stack.
-    type: list
-    elements: str
-    default: []
-"""
-
-RETURN = r"""
-_value:
-  description: Values by the names of the labels.
-  type: dict
 """
 
 from collections.abc import Callable, Iterable, Mapping

@@ -6,37 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _merged_logs
-version_added: 0.1.0
-short_description: "[INTERNAL] Logs of several nodes as lines for people, by time"
+short_description: "[PRIVATE] Logs of several nodes as lines for people, by time"
 description:
-  - Merges what P(monsterstack.swarm._stack_logs_info#module) registered as C(__stack_logs) on each
+  - Merges what C(_stack_logs_info) registered as C(__stack_logs) on each
     node. Nodes without it are named at the end.
-positional: _input, nodes
-options:
-  _input:
-    description: The variable C(hostvars).
-    type: dict
-    required: true
-  nodes:
-    description: Inventory names of the nodes.
-    type: list
-    elements: str
-    required: true
-  lines:
-    description: How many lines to return, the newest ones.
-    type: int
-    default: 200
-  service:
-    description: The one service that was asked for.
-    type: str
-    default: ""
-"""
-
-RETURN = r"""
-_value:
-  description: Lines of text, with time (UTC), service, slot and node.
-  type: list
-  elements: str
 """
 
 from collections.abc import Callable, Iterable, Mapping

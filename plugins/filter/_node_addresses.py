@@ -6,37 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _node_addresses
-version_added: 0.1.0
-short_description: "[INTERNAL] The address by which each node is known"
+short_description: "[PRIVATE] The address by which each node is known"
 description:
-  - In the Swarm, from what P(monsterstack.swarm._host_info#module) registered. A host that is in no
+  - In the Swarm, from what C(_host_info) registered. A host that is in no
     Swarm goes by the inventory's C(swarm_advertise_address) or C(ansible_host). Hosts that were
     not looked at are left out.
-  - With O(known_to=controller) the address or name by which Ansible reaches each.
-  - With O(known_to=nodes) the same as in the Swarm, and a host that was not looked at goes by the
+  - With C(known_to=controller) the address or name by which Ansible reaches each.
+  - With C(known_to=nodes) the same as in the Swarm, and a host that was not looked at goes by the
     inventory.
-positional: _input, nodes
-options:
-  _input:
-    description: The variable C(hostvars).
-    type: dict
-    required: true
-  nodes:
-    description: Inventory names of the nodes.
-    type: list
-    elements: str
-    required: true
-  known_to:
-    description: Who knows the nodes by it.
-    type: str
-    choices: [swarm, controller, nodes]
-    default: swarm
-"""
-
-RETURN = r"""
-_value:
-  description: Addresses by inventory name.
-  type: dict
 """
 
 from collections.abc import Callable

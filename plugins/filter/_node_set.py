@@ -6,31 +6,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _node_set
-version_added: 0.1.0
-short_description: "[INTERNAL] Every address by which a packet of a node may come"
+short_description: "[PRIVATE] Every address by which a packet of a node may come"
 description:
   - Takes the inventory's C(ansible_host) and C(swarm_advertise_address), and from what
-    P(monsterstack.swarm._host_info#module) registered the addresses of the hosts' interfaces and
+    C(_host_info) registered the addresses of the hosts' interfaces and
     those that the Swarm uses.
   - Only literal addresses, never a name.
-positional: _input, nodes
-options:
-  _input:
-    description: The variable C(hostvars).
-    type: dict
-    required: true
-  nodes:
-    description: Inventory names of the nodes.
-    type: list
-    elements: str
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: Addresses, IPv4 first.
-  type: list
-  elements: str
 """
 
 from collections.abc import Callable

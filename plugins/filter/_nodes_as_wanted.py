@@ -6,37 +6,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _nodes_as_wanted
-short_description: "[INTERNAL] Whether all nodes have the wanted labels and availability"
-version_added: 0.1.0
+short_description: "[PRIVATE] Whether all nodes have the wanted labels and availability"
 description:
-  - Says so without a call to a manager, from what P(monsterstack.swarm._host_info#module) saw there.
-positional: _input, listed
-options:
-  _input:
-    description: The nodes as P(monsterstack.swarm._swarm_nodes#module) takes them.
-    type: list
-    elements: dict
-    required: true
-  listed:
-    description: The nodes as P(monsterstack.swarm._host_info#module) lists them on a manager.
-    type: list
-    elements: dict
-    required: true
-  purge_labels:
-    description: Whether labels that are not named are to go.
-    type: bool
-    default: false
-  protected:
-    description: Labels that stay all the same, because they stand for data on a node's disk.
-    type: list
-    elements: str
-    default: []
-"""
-
-RETURN = r"""
-_value:
-  description: Whether labels, availability and pins are right and every node is ready.
-  type: bool
+  - Says so without a call to a manager, from what C(_host_info) saw there.
 """
 
 from collections.abc import Callable

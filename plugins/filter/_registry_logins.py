@@ -6,30 +6,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _registry_logins
-version_added: 0.1.0
-short_description: "[INTERNAL] The inventory's logins at registries, checked"
+short_description: "[PRIVATE] The inventory's logins at registries, checked"
 description:
   - Reads the list C(registries) of an inventory. Nothing is asked of a registry.
-positional: _input
-options:
-  _input:
-    description: Entries with C(address), C(username) and C(password).
-    type: list
-    elements: dict
-    required: true
-  own:
-    description: Address of the cluster's own registry, which is none of them.
-    type: str
-    default: ""
-"""
-
-RETURN = r"""
-_value:
-  description:
-    - C(logins) are the entries with the addresses as images have them.
-    - C(errors) are the entries that cannot be meant, and C(ending) the logins that end too soon for
-      services, each with C(where), C(problem) and C(remedy).
-  type: dict
 """
 
 import time

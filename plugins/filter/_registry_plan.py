@@ -6,31 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _registry_plan
-version_added: 0.1.0
-short_description: "[INTERNAL] What the registry needs on a host"
+short_description: "[PRIVATE] What the registry needs on a host"
 description:
-  - Compares what P(monsterstack.swarm._host_info#module) saw with the inputs of the role
+  - Compares what C(_host_info) saw with the inputs of the role
     C(registry).
   - The answer has names of secrets, which are keyed hashes, and no value.
-positional: _input
-options:
-  _input:
-    description: The inputs by name, as C(vars/main.yml) of the role lists them.
-    type: dict
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description:
-    - C(certificate) says whether a new certificate is wanted, and C(parts) what this host needs, of
-      V(trust), V(image), V(service), V(login) and V(clean).
-    - C(changes) says whether a service or a secret of the cluster's changes.
-    - C(secret_names) are the full names of the registry's secrets by short name, C(missing) those
-      that Swarm lacks, and C(keep) all secrets that are wanted now.
-    - C(made_of) is a hash of what the service is made of. C(waits) are the services that cannot
-      get the login yet.
-  type: dict
 """
 
 from collections.abc import Callable, Mapping

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 name: _snapshot_lines
 short_description: "[PRIVATE] The snapshots of a repository as a table"
 description:
-  - Takes the result of M(monsterstack.swarm._volume_backup_info) with the snapshots.
+  - Takes the result of C(_volume_backup_info) with the snapshots.
 """
 
 from collections.abc import Callable

@@ -6,30 +6,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _swarm_data_port
-version_added: 0.1.0
-short_description: "[INTERNAL] The UDP port of the cluster's overlay networks"
+short_description: "[PRIVATE] The UDP port of the cluster's overlay networks"
 description:
   - The one that the Swarm was made with, as its managers tell
-    P(monsterstack.swarm._host_info#module). It never changes.
+    C(_host_info). It never changes.
   - Before there is a Swarm, the one that the inventory wishes (C(swarm_data_path_port)), else
     Swarm's own.
-positional: _input, nodes
-options:
-  _input:
-    description: The variable C(hostvars).
-    type: dict
-    required: true
-  nodes:
-    description: Inventory names of the nodes.
-    type: list
-    elements: str
-    required: true
-"""
-
-RETURN = r"""
-_value:
-  description: The port.
-  type: int
 """
 
 from collections.abc import Callable

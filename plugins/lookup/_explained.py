@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _explained
-version_added: 0.1.0
-short_description: "[INTERNAL] Explain the playbooks and their extra variables"
+short_description: "[PRIVATE] Explain the playbooks and their extra variables"
 description:
   - Returns the lines that C(help.yml) prints.
 options:
@@ -16,13 +15,6 @@ options:
     type: list
     elements: str
     required: true
-"""
-
-RETURN = r"""
-_raw:
-  description: The lines.
-  type: list
-  elements: str
 """
 
 from typing import Any

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _judged_on
-version_added: 0.1.0
-short_description: "[INTERNAL] The hosts of the play that judges the command line"
+short_description: "[PRIVATE] The hosts of the play that judges the command line"
 description:
   - Is C(localhost), and with C(--limit) all that the limit leaves, since plays on C(localhost) are
     passed over then.
@@ -18,13 +17,6 @@ options:
     description: None.
     type: list
     elements: str
-"""
-
-RETURN = r"""
-_raw:
-  description: A pattern of hosts.
-  type: list
-  elements: str
 """
 
 from typing import Any

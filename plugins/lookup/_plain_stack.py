@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _plain_stack
-version_added: 0.1.0
-short_description: "[INTERNAL] A plain stack file, with the files that it names"
+short_description: "[PRIVATE] A plain stack file, with the files that it names"
 description:
   - Reads C(docker-stack.yml), C(compose.yml) or one of their other names in the stack's folder,
     with C(.env) and the files that it names for environments, secrets and configs.
@@ -28,19 +27,6 @@ options:
   tag:
     description: The value of the variable for the tag. Null leaves it to the files.
     type: str
-"""
-
-RETURN = r"""
-_raw:
-  description:
-    - One dictionary with C(document), the stack file as data, and the contents of C(secrets),
-      C(configs) and C(build_secrets) that come from files, by their short names. Empty for a folder
-      with a template.
-    - A content is a text, or a dictionary with C(base64) if it is binary or has a
-      C(template_driver).
-    - C(supplied) and C(data_folders) are private.
-  type: list
-  elements: dict
 """
 
 from collections.abc import Mapping

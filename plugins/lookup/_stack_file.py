@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _stack_file
-version_added: 0.1.0
-short_description: "[INTERNAL] The file that says what a stack is made of"
+short_description: "[PRIVATE] The file that says what a stack is made of"
 description:
   - Is the C(definition.yml) in the stack's folder. The variable C(stack) names the stack, the
     variable C(stacks_dir) the folder that the stack's folder is in. A relative one is looked for in
@@ -33,13 +32,6 @@ options:
     description: Gives C({name, file, folder}) of each stack of the list C(stacks).
     type: bool
     default: false
-"""
-
-RETURN = r"""
-_raw:
-  description: One path, or a dictionary for each stack.
-  type: list
-  elements: raw
 """
 
 import difflib

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _stack_host
-version_added: 0.1.0
-short_description: "[INTERNAL] Arguments of add_host for a host that stands for a stack"
+short_description: "[PRIVATE] Arguments of add_host for a host that stands for a stack"
 description:
   - The host is a manager under another name, C(stack NAME), with that manager's variables and with
     C(stack). So a play can release several stacks at the same time, and one that fails stops no
@@ -27,13 +26,6 @@ options:
     description: The group that the host is in.
     type: str
     required: true
-"""
-
-RETURN = r"""
-_raw:
-  description: Arguments of M(ansible.builtin.add_host).
-  type: list
-  elements: dict
 """
 
 from collections.abc import Mapping

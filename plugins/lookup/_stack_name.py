@@ -6,24 +6,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _stack_name
-version_added: 0.1.0
-short_description: "[INTERNAL] The name of the stack that was asked for"
+short_description: "[PRIVATE] The name of the stack that was asked for"
 description:
   - Takes the variable C(stack), or the first of the list C(stacks) that is not C(edge).
-  - M(monsterstack.swarm._command_line) refuses a C(stack) that is no name.
+  - C(_command_line) refuses a C(stack) that is no name.
 options:
   _terms:
     description: The name where neither is set.
     type: list
     elements: str
     required: true
-"""
-
-RETURN = r"""
-_raw:
-  description: One name.
-  type: list
-  elements: str
 """
 
 from collections.abc import Mapping

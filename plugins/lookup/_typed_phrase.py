@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _typed_phrase
-version_added: 0.1.0
-short_description: "[INTERNAL] An extra variable as it was typed, with spaces and braces"
+short_description: "[PRIVATE] An extra variable as it was typed, with spaces and braces"
 description:
   - Ansible ends the value of C(-e cmd=…) at the first space, and evaluates braces in it. This is
     the whole text, as plain data.
@@ -17,13 +16,6 @@ options:
     type: list
     elements: str
     required: true
-"""
-
-RETURN = r"""
-_raw:
-  description: The texts; an empty one for a word that was not typed.
-  type: list
-  elements: str
 """
 
 from typing import Any

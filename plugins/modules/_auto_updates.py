@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Configure automatic updates so that they never res
 description:
   - Configures unattended-upgrades and needrestart, or dnf-automatic. It installs none of them.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   mode:
     description: Whether security updates are installed. V(unmanaged) keeps the host's setting.

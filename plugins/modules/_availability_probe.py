@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _availability_probe
-short_description: "[INTERNAL] Count the requests that fail while something else is done"
-version_added: 0.1.0
+short_description: "[PRIVATE] Count the requests that fail while something else is done"
 description:
   - Asks for a page at a constant rate through every node, by turns over a fresh connection and
     over one that is kept open. A request starts at its time whether or not those before it were
@@ -22,8 +21,7 @@ description:
   - Writes C(samples.jsonl), C(report.json) and C(timeline.svg) into O(probe.folder), on the
     controller in either case.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
-  - monsterstack.swarm.attributes
+  - monsterstack.swarm.private
 options:
   state:
     description:
@@ -85,7 +83,7 @@ options:
         default: false
       check:
         description: What is asked for and what the answer must be, as in
-          O(monsterstack.swarm._http_smoke#module:checks).
+          C(checks) of C(_http_smoke).
         type: dict
         default: {path: /}
       edge:
@@ -146,7 +144,7 @@ options:
     type: int
     default: 0
   print_report:
-    description: With O(state=stopped), print RV(lines). O(state=completed) always prints them.
+    description: With O(state=stopped), print C(lines). O(state=completed) always prints them.
     type: bool
     default: false
   fail_on_loss:
@@ -168,98 +166,9 @@ options:
     description: Whether everything was read. Filled in by the action plugin.
     type: bool
     default: false
-attributes:
-  check_mode:
-    support: full
-    details: Sends nothing in check mode.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-pid:
-  description: Number of the process that asks, or relays what the host saw.
-  returned: when O(state=started)
-  type: int
-started:
-  description: When it began, in seconds since 1970.
-  returned: when O(state=started)
-  type: float
-ports:
-  description: V(open), V(own) (open, on the same machine), V(dropped) or V(refused), by address.
-  returned: when O(state=scanned)
-  type: dict
-closed:
-  description: The addresses that accepted no connection.
-  returned: when O(state=scanned)
-  type: list
-  elements: str
-verdict:
-  description: V(good), V(bad), or V(waiting) when the time was over before that was known.
-  returned: when O(state=watched)
-  type: str
-why:
-  description: The reason in one sentence.
-  returned: when O(state=watched)
-  type: str
-lines:
-  description: The report for people.
-  returned: when O(state=stopped) or O(state=completed)
-  type: list
-  elements: str
-report:
-  description: The report. Times are seconds after the start.
-  returned: when O(state=stopped) or O(state=completed)
-  type: dict
-  contains:
-    requests:
-      description: How many requests there were.
-      type: int
-    failed:
-      description: How many of them failed.
-      type: int
-    by_kind:
-      description: Failures by kind.
-      type: dict
-    by_node:
-      description: Requests and failures by address.
-      type: dict
-    by_connection:
-      description: Requests and failures by fresh and kept connections.
-      type: dict
-    failed_by_version:
-      description: Failures by the version that answered, empty for none.
-      type: dict
-    reopened:
-      description: How many kept connections had been closed and were opened anew.
-      type: int
-    seconds:
-      description: Latency of the right answers, C(p50), C(p95), C(p99) and C(max).
-      type: dict
-    versions:
-      description: Versions in the order in which they were seen, with first and last time.
-      type: list
-      elements: dict
-    longest_gap:
-      description: Longest time without a right answer.
-      type: float
-    duration:
-      description: When the last request was sent.
-      type: float
-    failures:
-      description: The first 50 failures of each kind through each node.
-      type: list
-      elements: dict
-    asked_from:
-      description: V(controller), or the name of the host that asked.
-      type: str
-    filtered:
-      description: The addresses whose port is filtered for the controller.
-      type: list
-      elements: str
-"""
 
 import tempfile
 import time

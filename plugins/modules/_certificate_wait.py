@@ -11,7 +11,7 @@ description:
   - Runs on a manager. It returns when every proxy serves a certificate for each name, when the CA
     has refused the others, or after O(timeout). A missing certificate is no failure.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   names:

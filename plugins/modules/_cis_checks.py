@@ -6,34 +6,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _cis_checks
-short_description: "[INTERNAL] The checks of the CIS Docker Benchmark that a node can answer"
-version_added: 0.1.0
+short_description: "[PRIVATE] The checks of the CIS Docker Benchmark that a node can answer"
 description:
   - Looks at the engine, its files, the running containers and their processes, and at the Swarm.
   - What a container may do is read from its process in the kernel, not from what was asked for.
   - Changes nothing. Returns no environment and no secrets.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
 notes:
   - Needs root.
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-checks:
-  description:
-    - By check its C(number), C(title) and C(problems).
-    - No problems means that it passes, null that it does not apply to this node.
-    - On a manager, C(excused) maps problems to the reasons in the services' labels
-      C(monsterstack.swarm.audit.NUMBER).
-  returned: always
-  type: list
-  elements: dict
-"""
 
 import glob
 import grp

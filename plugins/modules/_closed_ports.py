@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Close Swarm's ports to everybody but the nodes"
 description:
   - The rules load before Docker starts, and close nothing else.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   sources:
     description: The addresses and networks that may reach the ports.

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _command_line
-short_description: "[INTERNAL] Refuse a command line that cannot be meant, before any of it is used"
-version_added: 0.1.0
+short_description: "[PRIVATE] Refuse a command line that cannot be meant, before any of it is used"
 description:
   - The first task of every playbook of this collection.
   - Words (C(-e volumes=true)) count only where they are typed. One that the inventory or a playbook
@@ -21,39 +20,7 @@ description:
   - Before a release, validates the variables of an external registry and C(notifications).
   - Evaluates none of the words. Runs on the controller and contacts no host.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
-  - monsterstack.swarm.attributes.controller
-options:
-  tags:
-    description: Tags that the playbook has.
-    type: list
-    elements: str
-    default: []
-  operation:
-    description:
-      - The playbook that was typed, without C(.yml). Empty where it needs nothing said.
-      - To C(scale) every typed variable is a word, since it takes the services' names.
-    type: str
-    default: ''
-  reads_stack:
-    description: Whether the playbook needs the stack's C(definition.yml), which is judged then.
-    type: bool
-    default: false
+  - monsterstack.swarm.private
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-typed:
-  description: The words that were typed.
-  returned: when nothing is refused
-  type: list
-  elements: str
-findings:
-  description: Why the command line is refused.
-  returned: when refused
-  type: list
-  elements: str
-"""

@@ -12,7 +12,7 @@ description:
     a task must meet all that are given.
   - Runs on the controller, and reads the nodes' facts from preflight.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   stack:
     description: The tasks' stack.
@@ -31,7 +31,7 @@ options:
     elements: str
   node_changes:
     description:
-      - They must leave a node that gets these C(specs), as M(monsterstack.swarm._swarm_nodes) sets
+      - They must leave a node that gets these C(specs), as C(_swarm_nodes) sets
         them with C(purge_labels) and C(protected), or that joins or leaves the C(managers).
     type: dict
   jobs:
@@ -59,7 +59,7 @@ container_data:
   type: list
   elements: dict
 to_save:
-  description: Each C(node) with the C(tasks) for M(monsterstack.swarm._container_save).
+  description: Each C(node) with the C(tasks) for C(_container_save).
   returned: success
   type: list
   elements: dict

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Run volume_keep.yml for a release that waits for i
 description:
   - The user has chosen this in a terminal. The release must have unlocked its stack.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   stack:
     description: Name of the stack.

@@ -11,7 +11,7 @@ description:
   - Scans the running tasks that meet all the given options, and copies the data outside their
     volumes into one volume per task. Its action plugin prints the volumes' names.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   stack:

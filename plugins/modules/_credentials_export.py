@@ -14,7 +14,7 @@ description:
     each stack. The other ignored files that a clone needs are named.
   - Encrypts with C(ansible-vault) and the vault password file of this run.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   folder:
     description: The credentials directory.

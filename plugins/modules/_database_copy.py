@@ -13,7 +13,7 @@ description:
   - A copy returns its C(fingerprint), and under C(copy) its entry of result.json.
   - In check mode, it only validates the source and the target.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   service:
     description: The full name of the old service.

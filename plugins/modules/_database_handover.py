@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Stop the service that a database's copy replaces"
 description:
   - The same update stores the copy's fingerprint in a label. It does not wait for the task's end.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   service:
@@ -18,7 +18,7 @@ options:
     type: str
     required: true
   fingerprint:
-    description: The result of M(monsterstack.swarm._database_copy).
+    description: The result of C(_database_copy).
     type: str
     required: true
 """

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Record which services of a stack the stack postgre
 description:
   - A release that would start such a service on its outdated volume is then rejected.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   stack:

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Turn off the maintenance page of a database's move
 description:
   - A page of C(maintenance_page.yml) stays.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   stack:

@@ -11,14 +11,14 @@ description:
   - Only the node of PostgreSQL's primary returns C(writes).
   - With C(none), the database's clients are locked out until the next release.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   database:
     description: The database of the stack postgres.
     type: str
     required: true
   fingerprint:
-    description: The result of M(monsterstack.swarm._database_copy).
+    description: The result of C(_database_copy).
     type: str
     required: true
 """

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Announce the services that a run will stop, and as
 description:
   - Does nothing if every service keeps a task. A dry run, and a run without a terminal, only print.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   interruption:
     description: Whether the run stops engines, drains nodes or restarts services.

@@ -6,18 +6,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _engine_start
-short_description: "[INTERNAL] Start a stopped Docker Engine, and wait for its node"
-version_added: 0.1.0
+short_description: "[PRIVATE] Start a stopped Docker Engine, and wait for its node"
 description:
   - Starts C(docker.service) where the engine is installed and does not run, and lets it start with
     the machine.
   - Leaves an engine alone that runs and does not answer, because a restart ends its tasks.
-  - An engine that cannot start is no failure of this module. M(monsterstack.swarm._host_info) says
+  - An engine that cannot start is no failure of this module. C(_host_info) says
     why, with the last lines of its journal.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   timeout:
     description:
@@ -25,25 +23,9 @@ options:
         swarm again.
     type: int
     default: 60
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-running:
-  description: Whether the engine answers now; false in check mode where it would be started.
-  returned: always
-  type: bool
-state:
-  description: The node's state in the swarm, or null while the engine does not answer.
-  returned: always
-  type: str
-"""
 
 import contextlib
 import time

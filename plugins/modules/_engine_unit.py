@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Start or restart the Docker Engine, whatever syste
 description:
   - Works on C(docker.service).
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   state:

@@ -11,7 +11,7 @@ description:
   - Changes the copy that releases read, in the vault or on the disk.
   - The request and the response pass through a socket of the command, so no value is logged.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Read or write the backup commands of second projec
 description:
   - Returns this node's C(commands). They may have passwords, so the task needs C(no_log).
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   stacks:
     description: The stacks to read.

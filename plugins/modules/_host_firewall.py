@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _host_firewall
-short_description: "[INTERNAL] Load a node's firewall, and take it back unless a new login succeeds"
-version_added: 0.1.0
+short_description: "[PRIVATE] Load a node's firewall, and take it back unless a new login succeeds"
 description:
   - Loads the rules with nftables, whole or not at all, while a timer of systemd on the host is set
     that puts the earlier rules back.
@@ -17,8 +16,7 @@ description:
     fails.
   - Where the rules are in force already, nothing is done.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
-  - monsterstack.swarm.attributes
+  - monsterstack.swarm.private
 options:
   rules:
     description: The file for nftables. It makes and deletes its table before it fills it.
@@ -31,23 +29,11 @@ options:
     type: str
     choices: [armed, confirmed, seen]
     default: armed
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
 notes:
   - Needs root, C(nft) and systemd.
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-reverted:
-  description: Whether the host took the rules back.
-  returned: with O(step=confirmed) and O(step=seen)
-  type: bool
-"""
 
 from pathlib import Path
 

@@ -6,16 +6,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _http_smoke
-short_description: "[INTERNAL] Ask for a few pages through every node, as a visitor would"
-version_added: 0.1.0
+short_description: "[PRIVATE] Ask for a few pages through every node, as a visitor would"
 description:
   - Sends each check, in order, to each address; the addresses are asked side by side.
   - A check that fails is tried again until O(timeout) is over, since a routing mesh needs a moment
     after a deploy, and half a minute after a reboot. Never changes anything.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
+  - monsterstack.swarm.private
 options:
   asked_from:
     description:
@@ -102,48 +99,6 @@ options:
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-findings:
-  description: Why it failed, as lines. For people they are printed instead.
-  returned: when it fails, to a C(rescue) and to callbacks for machines
-  type: list
-  elements: str
-wrong:
-  description:
-    - Whether it is what answers that is wrong. Not when some nodes let nothing through at all and
-      every other one answered rightly. For a filtered port the host's responses decide.
-  returned: failed
-  type: bool
-results:
-  description: One entry for each address and check.
-  returned: always
-  type: list
-  elements: dict
-  contains:
-    address:
-      description: The address.
-      type: str
-    check:
-      description: Name of the check.
-      type: str
-    attempts:
-      description: How often it was tried.
-      type: int
-    problem:
-      description: What was wrong with the last answer, null when nothing was.
-      type: str
-inside:
-  description: What the host was answered, in the same form.
-  returned: when a port is filtered for the controller
-  type: list
-  elements: dict
-filtered:
-  description: The addresses whose port is filtered, those of the edge with C(https://).
-  returned: when a port is filtered for the controller
-  type: list
-  elements: str
-"""
 
 from ansible.module_utils.basic import AnsibleModule
 

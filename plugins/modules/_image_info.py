@@ -6,17 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _image_info
-short_description: "[INTERNAL] Ask the registries which digests some image tags have"
-version_added: 0.1.0
+short_description: "[PRIVATE] Ask the registries which digests some image tags have"
 description:
   - Asks through the engine, with its certificates and proxies and the login of the user that the
     task becomes, all images at the same time. Pulls nothing and changes nothing.
   - A missing image is an answer, not a failure.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
 options:
   images:
     description: The images to ask for.
@@ -39,7 +36,7 @@ options:
         description:
           - Hash of what the image is built from, sources, arguments and base images.
           - Whoever builds pushes the image as C(src-<source_hash>) too. If both tags have one
-            digest, RV(images[].current) is true and nothing needs to be built.
+            digest, C(images[].current) is true and nothing needs to be built.
         type: str
   references:
     description: More images, as a compose file names them, C(name:tag@digest).
@@ -67,7 +64,7 @@ options:
         type: str
         required: true
   list_tags:
-    description: Return RV(images[].tags) too.
+    description: Return C(images[].tags) too.
     type: bool
     default: false
   within:
@@ -78,75 +75,6 @@ options:
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-images:
-  description: One entry per image, in the order asked.
-  returned: always
-  type: list
-  elements: dict
-  contains:
-    name:
-      description: As asked.
-      returned: always
-      type: str
-    tag:
-      description: As asked.
-      returned: always
-      type: str
-    reference:
-      description: As asked in O(references), or null.
-      returned: always
-      type: str
-    ref:
-      description: C(name:tag@digest), or null.
-      returned: always
-      type: str
-    by_digest:
-      description: Whether this digest was asked for, and not what the tag means now.
-      returned: always
-      type: bool
-    exists:
-      description: Whether the registry has the tag.
-      returned: always
-      type: bool
-    platforms:
-      description: What the image is made for, such as C(linux/amd64). Empty where nobody says.
-      returned: always
-      type: list
-      elements: str
-    digest:
-      description: The digest, or null.
-      returned: always
-      type: str
-    error:
-      description: Null, C(not_found), C(unauthorized), C(rate_limited) or C(unreachable).
-      returned: always
-      type: str
-    message:
-      description: What the engine said, or null.
-      returned: always
-      type: str
-    source_hash:
-      description: As asked, or null.
-      returned: always
-      type: str
-    source_digest:
-      description: Digest of the tag C(src-<source_hash>), or null.
-      returned: always
-      type: str
-    tags:
-      description:
-        - With O(list_tags) and for an image that was not found, the tags that its registry has of
-          it, without C(src-…). Null where it does not tell; a registry with TLS does.
-      returned: always
-      type: list
-      elements: str
-    current:
-      description: Whether both tags exist with one digest. Null without a source hash.
-      returned: always
-      type: bool
-"""
 
 from ansible.module_utils.basic import AnsibleModule
 

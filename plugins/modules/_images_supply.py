@@ -12,7 +12,7 @@ description:
     module looks up the images, and builds, pushes and tags the missing ones.
   - In check mode it prints what would be built.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   step:

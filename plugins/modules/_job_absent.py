@@ -6,16 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _job_absent
-short_description: "[INTERNAL] Remove a job of a stack that has come to its end"
-version_added: 0.1.0
+short_description: "[PRIVATE] Remove a job of a stack that has come to its end"
 description:
   - Makes room for a job, such as a migration, that an earlier run began. That one must not be
     stopped halfway, nor be at work beside its successor.
   - What is a service and no job is removed at once.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   stack:
     description: Name of the stack.
@@ -32,22 +30,9 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-lines:
-  description: What became of it, empty where there was nothing. The action plugin prints it.
-  returned: always
-  type: list
-  elements: str
-"""
 
 import time
 

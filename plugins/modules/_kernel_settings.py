@@ -11,7 +11,7 @@ description:
   - A setting that the kernel lacks or protects, as in a container, is skipped and named.
   - An upper limit that the host has set higher is not lowered.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   settings:
     description: Values by the names that C(sysctl) knows.

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _node_archive
-short_description: "[INTERNAL] Copy a node's volumes and Swarm state, or restore them"
-version_added: 0.1.0
+short_description: "[PRIVATE] Copy a node's volumes and Swarm state, or restore them"
 description:
   - A volume is copied where a running task of its service uses it, while that goes on running. A
     command before and one after can make the service write everything down, or hold still.
@@ -20,9 +19,8 @@ description:
   - The copies are tar files, made in a folder that only root and the user who logged in can
     read, fetched by an action plugin of the same name, and removed.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   state:
     description:
@@ -77,7 +75,7 @@ options:
   without_quorum:
     description:
       - Stop the engine for the copy also where the other managers are too few for a quorum, as
-        RV(monsterstack.swarm._backup_plan#module:without_quorum) says.
+        C(without_quorum) of C(_backup_plan) says.
     type: bool
     default: false
   swarm_file:
@@ -103,54 +101,9 @@ options:
     type: list
     elements: path
     default: []
-attributes:
-  check_mode:
-    support: full
-    details: Says what would be copied.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-volumes:
-  description:
-    - Per volume C(name), C(labels), C(bytes), and once packed C(hostname), C(file) below
-      O(local_dir) and C(sha256).
-    - With V(found) C(name), whether it holds C(data) as a whole, the C(archive) that it is from,
-      who uses it at this moment (C(users), services), and the C(containers) of no service
-      that belong to it, running or not, and whether its restore is C(unfinished).
-  returned: success
-  type: list
-  elements: dict
-swarm:
-  description:
-    - The same of the swarm's state, with C(stopped_seconds); null when it was not meant.
-    - With V(found) it is null, unless the restore of the state is C(unfinished).
-  returned: success
-  type: dict
-tasks:
-  description: How many containers of services run on this node.
-  returned: when O(state=looked)
-  type: int
-written:
-  description:
-    - What the running tasks of stacks write to here, each with C(stack) and C(name).
-    - The name is that of a volume, a path on the host, or C(SERVICE:PATH) of an anonymous volume.
-  returned: when O(state=looked)
-  type: list
-  elements: dict
-stateful:
-  description: The services whose running containers here write to a named volume or a host folder.
-  returned: when O(state=looked)
-  type: list
-  elements: str
-free_bytes:
-  description: Free bytes where O(folder) is.
-  returned: when O(state=looked)
-  type: int
-"""
 
 import contextlib
 import os

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Extend the expired certificates of a swarm's nodes
 description:
   - No private key leaves its node.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   step:

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _node_checkup
-short_description: "[INTERNAL] Test a node's network paths, services, certificates and disks"
-version_added: 0.1.0
+short_description: "[PRIVATE] Test a node's network paths, services, certificates and disks"
 description:
   - Runs on all nodes at the same time. Each sends to all others and listens to all others for a few
     seconds. It uses TCP connections to 2377 and 7946, a VXLAN packet that nobody takes, an ESP
@@ -18,10 +17,8 @@ description:
     asks the service's address and each of its tasks.
   - Reads certificates, disks and memory. Changes nothing and installs nothing.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
 options:
   address:
     description: The IPv4 address that this node has in the Swarm. Required without O(job).
@@ -60,80 +57,6 @@ notes:
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-seconds:
-  description: How long the exchange of packets took.
-  returned: always
-  type: float
-interface_mtu:
-  description: MTU of the interface with O(address), or null.
-  returned: always
-  type: int
-peers:
-  description:
-    - By name of the peer, how many packets came from it (C(vxlan), C(esp), C(gossip)), the longest
-      one (C(largest)), the address they bore (C(source)), and why the own host did not send
-      (C(refused)).
-    - C(tcp) has open, closed, silent or an error for each port.
-  returned: always
-  type: dict
-networks:
-  description:
-    - Overlay networks of the tasks on this node with C(services) as the node knows them.
-    - C(names) has what each name resolved to, C(reached) what each address answered.
-    - C(task) is the one that it was seen from.
-  returned: always
-  type: dict
-tasks:
-  description: IDs of the tasks that run on this node after the look.
-  returned: always
-  type: list
-  elements: str
-task_ends:
-  description:
-    - For each task container, its C(service), when it C(ended) (0 if it runs), its memory C(limit),
-      whether it ran C(out_of_memory), and the C(faults) that kept its program from starting.
-  returned: when the engine responds
-  type: list
-  elements: dict
-mesh:
-  description: By service, the IDs of the tasks that this node's routing mesh knows.
-  returned: if the engine responds
-  type: dict
-  version_added: 0.2.0
-listening:
-  description: By service, the TCP ports on which its tasks on this node listen, except on loopback.
-  returned: always
-  type: dict
-error:
-  description: Why the engine could not be asked for its networks, or null.
-  returned: always
-  type: str
-published:
-  description: What each published TCP port, as this node knows it, answers on the node itself.
-  returned: always
-  type: dict
-root_certificate_not_after:
-  description: When the Swarm's own CA ends, or null.
-  returned: always
-  type: str
-registries:
-  description:
-    - Registries that the engine trusts by a CA of its own, with C(not_before), C(not_after) and
-      C(ca_not_after), or with C(error).
-  returned: always
-  type: dict
-disks:
-  description: Path, size, free bytes and inodes of the file systems that the engine needs.
-  returned: always
-  type: list
-  elements: dict
-memory:
-  description: Bytes in C(total) and C(available).
-  returned: always
-  type: dict
-"""
 
 import dataclasses
 import fcntl

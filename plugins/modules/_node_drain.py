@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _node_drain
-short_description: "[INTERNAL] Move the work off a node, wait for it, and give it back"
-version_added: 0.1.0
+short_description: "[PRIVATE] Move the work off a node, wait for it, and give it back"
 description:
   - Runs on a manager. Setting a node to C(drain) stops its tasks first and starts others
     afterwards, and waits for nothing (moby#34139).
@@ -22,9 +21,8 @@ description:
   - The availability that the node had is kept in its label C(monsterstack.swarm.maintenance), so
     an interrupted run is taken up by the next one.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   node:
     description: ID or host name of the node.
@@ -64,40 +62,9 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-    details: Tells what would be moved, and refuses what would be refused.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-moves:
-  description: One line per service with something on the node, what becomes of it.
-  returned: when O(state=drained)
-  type: list
-  elements: str
-lines:
-  description: The same for people, also where there is none. The action plugin prints it.
-  returned: when O(state=drained)
-  type: list
-  elements: str
-was:
-  description: The availability before the node was drained.
-  returned: always
-  type: str
-availability:
-  description: The availability that it has now.
-  returned: always
-  type: str
-seconds:
-  description: How long it took.
-  returned: always
-  type: float
-"""
 
 import dataclasses
 import functools

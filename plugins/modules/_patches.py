@@ -11,7 +11,7 @@ description:
   - Keeps held packages and edited configuration files. It never reboots.
   - With apt, it removes old kernels and the installed downloads. dnf does that by itself.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   state:
     description:

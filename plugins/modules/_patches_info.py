@@ -10,7 +10,7 @@ short_description: "[PRIVATE] List pending package updates and reboots"
 description:
   - Reads the host's package lists without refreshing them. An error is a part of the result.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Run a command in this node's member of the stack p
 description:
   - The program C(pgcluster) of the stack's image does the work.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   command:
     description: The command.

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Let one node create the PostgreSQL cluster, if no 
 description:
   - Without O(results) it only reads this node's disk.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   results:
@@ -25,7 +25,7 @@ options:
     elements: str
     default: []
   swarm_nodes:
-    description: The swarm's nodes, from M(monsterstack.swarm._host_info).
+    description: The swarm's nodes, from C(_host_info).
     type: list
     elements: dict
     default: []

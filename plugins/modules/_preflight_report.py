@@ -8,11 +8,11 @@ DOCUMENTATION = r"""
 module: _preflight_report
 short_description: "[PRIVATE] Collect the findings of site.yml's preflight for the doctor"
 description:
-  - Runs the steps of M(monsterstack.swarm._preflight_steps) for every stack, with the variables of the
+  - Runs the steps of C(_preflight_steps) for every stack, with the variables of the
     first manager and the facts that the nodes registered.
   - Runs on the controller and contacts no host. It prints nothing, writes nothing and never fails.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

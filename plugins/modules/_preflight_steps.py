@@ -9,11 +9,11 @@ module: _preflight_steps
 short_description: "[PRIVATE] Run steps of the role preflight in one task"
 description:
   - Reads the inventory, the extra variables and the role's inputs, and passes them to
-    M(monsterstack.swarm._preflight), M(monsterstack.swarm._cluster_plan),
-    M(monsterstack.swarm._credentials_plan) and M(monsterstack.swarm._work_plan).
+    C(_preflight), C(_cluster_plan),
+    C(_credentials_plan) and C(_work_plan).
   - Runs on the controller. Only the step V(build) contacts a host.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   steps:
     description:

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Run another module, and print why it fails"
 description:
   - No task names it. C(meta/runtime.yml) routes modules to its action.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

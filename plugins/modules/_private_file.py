@@ -6,16 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _private_file
-short_description: "[INTERNAL] Leave a text on a host for its owner alone"
-version_added: 0.1.0
+short_description: "[PRIVATE] Leave a text on a host for its owner alone"
 description:
   - Makes the file's folder too where it is missing, open to all.
   - One call does what M(ansible.builtin.file) and M(ansible.builtin.copy) need three for, which
     took three seconds of each release.
   - What the text was is not shown, since a compose file may hold passwords.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
-  - monsterstack.swarm.attributes
+  - monsterstack.swarm.private
 options:
   path:
     description: Where the file is.
@@ -25,21 +23,9 @@ options:
     description: What it holds, in UTF-8.
     type: str
     required: true
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-changed:
-  description: Whether the file was another one, or others could read it.
-  returned: success
-  type: bool
-"""
 
 from pathlib import Path
 

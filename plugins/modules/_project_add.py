@@ -13,7 +13,7 @@ description:
     settings and credentials in a vault file. If it is a project already, only those are renewed.
   - It then runs the offline lint, and fails if a release would.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   path:
     description: The directory with the Compose file.

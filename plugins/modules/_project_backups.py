@@ -13,7 +13,7 @@ description:
   - That call needs C(no_log), so it returns a C(problem) instead of failing.
   - A new password waits in the credentials folder until that text is stored.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   repository:
     description: The restic repository.

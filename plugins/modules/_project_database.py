@@ -12,14 +12,14 @@ description:
     files moves the data.
   - The result has C(is_moved). After a failed release, V(reverted) restores the definition.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   service:
     description: The old service.
     type: str
     required: true
   found:
-    description: The results of P(monsterstack.swarm._database_copy#module), by node.
+    description: The results of C(_database_copy), by node.
     type: dict
     required: true
   state:

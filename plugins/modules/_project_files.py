@@ -13,7 +13,7 @@ description:
   - Without O(host), a directory without an application gets that of C(examples/project), and a
     pipeline. With O(host), the task fails if a release would.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   path:
     description: The project's directory. A relative path begins in the working directory.

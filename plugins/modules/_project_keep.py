@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Add volumes for the data in containers, and releas
 description:
   - The release stops the services and merges the data.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   state:
     description: V(planned) returns the C(plan), and rejects what cannot work. It also returns the
@@ -21,7 +21,7 @@ options:
     choices: [planned, decided, released, verified]
     required: true
   found:
-    description: The results of P(monsterstack.swarm._volume_keep#module), by node.
+    description: The results of C(_volume_keep), by node.
     type: dict
     default: {}
   task:

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Record which projects own the cluster and its stac
 description:
   - Each record is a Swarm config that no service mounts, so no task restarts.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   wanted:

@@ -13,7 +13,7 @@ description:
   - An instance that exists keeps its values, and gets only the env files that it lacks.
   - It then runs the offline lint, which compares the two stacks, and fails if a release would.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   name:
     description: The instance's name. By default it is the stack's with C(-staging).

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Decide the steps of recover.yml, and start its fur
 description:
   - Works on the controller, from the hosts' facts and the results in O(results).
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   step:
     description: The step. Each is a method of the action.

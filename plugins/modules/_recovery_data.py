@@ -11,7 +11,7 @@ description:
   - A dump is loaded with the image of its service. The backup program finds that through the
     service's container, so this module creates one that never starts.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   state:

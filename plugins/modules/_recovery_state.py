@@ -11,7 +11,7 @@ description:
   - Runs on a manager. It removes services first, and then writes the record.
   - The result has the C(record), and the stacks that have had a good release under C(released).
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   project:

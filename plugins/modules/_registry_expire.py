@@ -12,7 +12,7 @@ description:
     O(keep_days) old, it takes the cluster's lock, removes images and restarts the registry.
   - While there is another lock or a push, it leaves that to a later call. A failure only warns.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   address:

@@ -6,17 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _registry_login_info
-short_description: "[INTERNAL] Ask registries whether they take some logins"
-version_added: 0.1.0
+short_description: "[PRIVATE] Ask registries whether they take some logins"
 description:
   - Asks through the engine, with its certificates and proxies, all registries at the same time.
   - Nobody is logged in by it, and nothing is stored.
   - A login that is refused is an answer, not a failure.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
 options:
   logins:
     description: The logins.
@@ -39,35 +36,6 @@ options:
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-logins:
-  description: One entry per login, in the order asked.
-  returned: always
-  type: list
-  elements: dict
-  contains:
-    address:
-      description: As asked.
-      returned: always
-      type: str
-    username:
-      description: As asked.
-      returned: always
-      type: str
-    error:
-      description: Null, C(unauthorized), C(not_found), C(rate_limited) or C(unreachable).
-      returned: always
-      type: str
-    message:
-      description: What the engine said, or null.
-      returned: always
-      type: str
-    ending:
-      description: Why the password ends within two weeks, if it is one that says so, else empty.
-      returned: always
-      type: str
-"""
 
 import time
 from concurrent.futures import ThreadPoolExecutor

@@ -14,7 +14,7 @@ description:
     the newest one in use. An unused repository loses only what this collection built.
   - After a removal the registry restarts once, because it caches which layers it has.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   address:

@@ -12,7 +12,7 @@ description:
   - The result C(digests) has what the registry has now, by reference. A push may change a digest.
     C(problems) are the reasons why copies could not be pushed.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   images:

@@ -13,7 +13,7 @@ description:
   - With O(address), it lets the registry's unused images expire. It waits for their rare removal,
     because a following release would find the cluster locked and the registry stopped.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   images:

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Decide a release's outcome; record, prune and unlo
 description:
   - Its action plugin reads C(stack_plan) and C(stack_record).
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   after:
@@ -34,7 +34,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 RETURN = r"""
 outcome:
   description:
-    - The C(ReleaseOutcome). Beside it is what M(monsterstack.swarm._stack_release) returns when it
+    - The C(ReleaseOutcome). Beside it is what C(_stack_release) returns when it
       records.
   returned: success
   type: dict

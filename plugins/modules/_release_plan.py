@@ -12,7 +12,7 @@ description:
     plan, and prints or rejects it. The module only observes the manager and stages.
   - In check mode it stages nothing.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   step:
@@ -41,7 +41,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 work:
-  description: The C(ReleasePlan). Beside it are the results of M(monsterstack.swarm._stack_release).
+  description: The C(ReleasePlan). Beside it are the results of C(_stack_release).
   returned: success
   type: dict
 """

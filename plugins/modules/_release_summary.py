@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Print the summary of a release"
 description:
   - Also returns the images that nodes must pull or can remove.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   record:
     description: The C(stack_record) of the role C(stack). Without it, only warnings are printed.

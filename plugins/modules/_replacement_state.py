@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Record what dead nodes held, and keep its services
 description:
   - Runs on a manager. Every result has the C(record). Check mode can only inspect.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   state:
@@ -50,7 +50,7 @@ options:
     elements: dict
     default: []
   pushes:
-    description: Results of M(monsterstack.swarm._registry_refill), in their order.
+    description: Results of C(_registry_refill), in their order.
     type: list
     elements: dict
     default: []

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _role_inputs
-short_description: "[INTERNAL] Refuse misspelt inputs of a role"
-version_added: 0.1.0
+short_description: "[PRIVATE] Refuse misspelt inputs of a role"
 description:
   - Ansible checks the parameters under C(roles), but no names under C(vars). As the first task of a
     role, this action refuses C(vars) of the role's call that begin with the role's name and are not
@@ -15,23 +14,7 @@ description:
   - Variables of the inventory and of the play are not judged, because they may be somebody else's.
   - Runs on the controller, contacts no host and evaluates no value.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
-  - monsterstack.swarm.attributes.controller
-options:
-  role:
-    description: The role of this collection in which the task stands.
-    type: str
-    required: true
+  - monsterstack.swarm.private
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-findings:
-  description: One line for each unknown name.
-  returned: when refused
-  type: list
-  elements: str
-"""

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] List scheduled jobs, read their logs, or run one n
 description:
   - Runs on a manager.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   do:

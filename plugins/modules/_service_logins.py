@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _service_logins
-short_description: "[INTERNAL] Give running services the logins that this user has at registries"
-version_added: 0.1.0
+short_description: "[PRIVATE] Give running services the logins that this user has at registries"
 description:
   - A service keeps the login it was deployed with. After a change of the password its tasks go on,
     but a node that has to pull the image for one of them cannot.
@@ -18,37 +17,17 @@ description:
   - Cannot tell which login a service has, since the engine does not say. The caller knows when it
     has changed.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   registries:
     description: The registries as they stand at the beginning of the images' names.
     type: list
     elements: str
     required: true
-attributes:
-  check_mode:
-    support: full
-    details: Says which services would get the login.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-services:
-  description: Names of the services that got the login.
-  returned: always
-  type: list
-  elements: str
-left:
-  description: A sentence about each service that did not.
-  returned: always
-  type: list
-  elements: str
-"""
 
 from functools import partial
 from typing import Any

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _service_restart
-short_description: "[INTERNAL] Replace the tasks of services within the same release"
-version_added: 0.1.0
+short_description: "[PRIVATE] Replace the tasks of services within the same release"
 description:
   - Lets Swarm replace all tasks of a service, in the order and pace of the service's own updates,
     and waits for its verdict before it begins with the next.
@@ -16,9 +15,8 @@ description:
     only if O(services) names them.
   - Fails for a stack that is stopped.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   stack:
     description: Name of the stack.
@@ -34,28 +32,9 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-    details: Tells which services would be restarted.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-lines:
-  description: The verdict on each service, or why it was left alone. The action plugin prints it.
-  returned: always
-  type: list
-  elements: str
-restarted:
-  description: Short names of the services whose tasks were replaced.
-  returned: always
-  type: list
-  elements: str
-"""
 
 from ansible.module_utils.basic import AnsibleModule
 

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _service_spread
-short_description: "[INTERNAL] Spread tasks over the nodes again, one service at a time"
-version_added: 0.1.0
+short_description: "[PRIVATE] Spread tasks over the nodes again, one service at a time"
 description:
   - Swarm leaves running tasks where they are, so a node that is new or has been away stays empty.
   - Lets Swarm replace the tasks of services that are spread unevenly, in the order and pace of
@@ -15,9 +14,8 @@ description:
   - A service that is uneven afterwards is replaced again, up to three times in all.
   - Leaves services alone whose updates stop the old task first, because that is an interruption.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   stack:
     description: Name of the stack.
@@ -33,29 +31,9 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-    details: Tells which services would be spread again.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-lines:
-  description:
-    - One line per service, what was done and where its tasks are. The action plugin prints it.
-  returned: always
-  type: list
-  elements: str
-spread:
-  description: Short names of the services whose tasks were spread again.
-  returned: always
-  type: list
-  elements: str
-"""
 
 from ansible.module_utils.basic import AnsibleModule
 

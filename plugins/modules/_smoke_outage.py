@@ -10,10 +10,10 @@ short_description: "[PRIVATE] Evaluate a failed smoke test without the nodes tha
 description:
   - Runs on a manager. A node that Swarm reports as ready still has to respond.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   result:
-    description: The result of M(monsterstack.swarm._http_smoke).
+    description: The result of C(_http_smoke).
     type: dict
     required: true
   smoke:

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _stack_absent
-short_description: "[INTERNAL] Remove a stack without leaving traces in the swarm"
-version_added: 0.1.0
+short_description: "[PRIVATE] Remove a stack without leaving traces in the swarm"
 description:
   - Removes the services, waits until their tasks' containers are gone, then removes networks,
     secrets and configs, its lock and its recorded releases among them. C(docker stack rm) does not
@@ -15,9 +14,8 @@ description:
   - Objects belong to a stack by the label that C(docker stack deploy) gives them.
   - The stack's maintenance page is removed too.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   stack:
     description: Name of the stack.
@@ -53,84 +51,31 @@ options:
     type: bool
     default: false
   built:
-    description: With O(scope=swarm), the built images that the nodes have, for RV(unused).
+    description: With O(scope=swarm), the built images that the nodes have, for C(unused).
     type: list
     elements: str
     default: []
-    version_added: 0.2.0
   folder:
     description:
       - With O(scope=volumes), the folder of the stack's rendered files on this node. It is removed
         after the volumes, also with O(keep).
     type: path
-    version_added: 1.0.0
   contexts:
     description: With O(scope=volumes), the folder of its build contexts. It is removed likewise.
     type: path
-    version_added: 1.1.0
   images:
     description:
       - With O(scope=volumes), images to remove last, if this collection manages them.
     type: list
     elements: str
     default: []
-    version_added: 1.0.0
   timeout:
     description: Seconds to wait for the containers' end, and for the networks to be free.
     type: int
     default: 120
-attributes:
-  check_mode:
-    support: full
-    details: Tells what would be removed.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-removed:
-  description: What was removed, each with its kind.
-  returned: always
-  type: list
-  elements: str
-tag:
-  description:
-    - The tag of its last good release, which the swarm forgets.
-    - Null without such a release, and for a stack file that was given no tag.
-  returned: when O(scope=swarm)
-  type: str
-volume_nodes:
-  description:
-    - IDs of the nodes that may hold data in the volumes of its services. That is the node of a
-      pinned volume, and every node for a volume without a pin.
-    - Null if the stack has no services.
-  returned: when O(scope=swarm)
-  type: list
-  elements: str
-  version_added: 0.2.0
-retired:
-  description: The images of its releases that no other release or service names, as C(name@digest).
-  returned: when O(scope=swarm)
-  type: list
-  elements: str
-  version_added: 0.2.0
-unused:
-  description:
-    - The images to remove from the nodes. These are RV(retired) and, unless another
-      stack is locked, those of O(built) that nothing names.
-  returned: when O(scope=swarm)
-  type: list
-  elements: str
-  version_added: 0.2.0
-left:
-  description:
-    - Volumes with a name that are still on this node, of whatever stack, each with its node.
-  returned: when O(scope=volumes)
-  type: list
-  elements: str
-"""
 
 import os
 import platform

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _stack_adoption
-short_description: "[INTERNAL] Take over a stack that somebody else deployed"
-version_added: 0.1.0
+short_description: "[PRIVATE] Take over a stack that somebody else deployed"
 description:
   - Compares a stack file with what runs, by what C(docker stack deploy) would write, and records
     what runs as a release. No service is touched.
@@ -16,16 +15,15 @@ description:
   - Fails where the file says something else than what runs. Values of variables and commands are
     not printed.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   stack:
     description: Name of the stack, as C(docker stack ls) has it.
     type: str
     required: true
   document:
-    description: The stack file, C(document) of P(monsterstack.swarm._plain_stack#lookup).
+    description: The stack file, C(document) of C(_plain_stack).
     type: dict
     required: true
   images:
@@ -42,7 +40,7 @@ options:
     type: dict
     default: {}
   secret_names:
-    description: Names that M(monsterstack.swarm._stack_secrets) would give, by short name.
+    description: Names that C(_stack_secrets) would give, by short name.
     type: dict
     default: {}
   config_names:
@@ -58,7 +56,7 @@ options:
     type: str
     required: true
   tag_from:
-    description: As for M(monsterstack.swarm._stack_release).
+    description: As for C(_stack_release).
     type: dict
     default: {}
   who:
@@ -71,31 +69,9 @@ options:
       - The next release changes the services that differ.
     type: bool
     default: false
-attributes:
-  check_mode:
-    support: full
-    details: Compares, and records nothing.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-number:
-  description: Number of the release that is recorded now.
-  returned: success
-  type: int
-differences:
-  description: What the file says differently, by service, one line for people each.
-  returned: when a stack is taken over
-  type: dict
-lines:
-  description: What became of it, for people.
-  returned: success
-  type: list
-  elements: str
-"""
 
 import base64
 import time

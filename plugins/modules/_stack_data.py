@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Pin and create volumes, and create folders on the 
 description:
   - Runs on a manager. Each label ends up on exactly one node, and is never on two.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   labels:

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Set or end the temporary settings of a release dur
 description:
   - Runs on a manager.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   stack:

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _stack_lint
-short_description: "[INTERNAL] Find what in a stack file will hurt on this swarm"
-version_added: 0.1.0
+short_description: "[PRIVATE] Find what in a stack file will hurt on this swarm"
 description:
   - Looks for what every tool accepts and what fails later. Restart rules that leave a service
     dead, updates that cannot start, health checks that prove nothing, volumes that get lost,
@@ -16,10 +15,8 @@ description:
   - Each finding belongs to a rule. Services that break it in the same way share one line, which
     ends with the rule's name. C(docs/lint.md) of the collection lists the rules.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
 options:
   stack:
     description: Name of the stack. What it has already is no obstacle.
@@ -31,14 +28,14 @@ options:
     required: true
   images:
     description:
-      - RV(monsterstack.swarm._image_info#module:images), to find images that do not exist.
+      - C(images) of C(_image_info), to find images that do not exist.
       - Without it no registry is considered.
     type: list
     elements: dict
     default: []
   updating:
     description:
-      Names of the services that are about to be updated, for RV(room) and the rule
+      Names of the services that are about to be updated, for C(room) and the rule
       C(port-start-first).
     type: list
     elements: str
@@ -52,11 +49,10 @@ options:
     type: list
     elements: str
     default: []
-    version_added: 1.2.0
   ignore:
     description:
       - Rules that this stack may break, each with the reason.
-      - A name that no rule has is refused. One that nothing breaks is named among RV(notices).
+      - A name that no rule has is refused. One that nothing breaks is named among C(notices).
     type: dict
     default: {}
   client_warnings:
@@ -98,7 +94,7 @@ options:
         are chosen for the pins.
     type: dict
   touched:
-    description: RV(monsterstack.swarm._stack_release#module:touched). Without it all services.
+    description: C(touched) of C(_stack_release). Without it all services.
     type: list
     elements: str
   probes:
@@ -130,8 +126,8 @@ options:
     description:
       - File on the controller that the findings are written to, as JSON, also when there are none.
       - Its keys are C(when), C(stack), C(compared_with) (C(cluster) or C(inventory)), C(counts) by
-        severity, and C(findings) as RV(findings).
-      - Prints RV(summary) too.
+        severity, and C(findings) as C(findings).
+      - Prints C(summary) too.
     type: path
   fail:
     description: Fail when there are errors. Without it they are only returned.
@@ -140,67 +136,6 @@ options:
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-errors:
-  description: What will fail or lose data, one line for all services with the same trouble.
-  returned: success
-  type: list
-  elements: str
-warnings:
-  description: What may hurt. Ansible prints them too. Absent when there are none.
-  returned: when there are any
-  type: list
-  elements: str
-notices:
-  description: What is good to know. Printed as lines.
-  returned: success
-  type: list
-  elements: str
-summary:
-  description: How many lines of each kind there are, for example C(no errors, 2 warnings).
-  returned: success
-  type: str
-prepare:
-  description: The C(labels) to set and the C(folders) to create before the deployment, if any.
-  returned: when O(volumes) is given
-  type: dict
-room:
-  description: What the updates of O(updating) need for a while, and where that is free. New pins.
-  returned: success
-  type: list
-  elements: str
-findings:
-  description: All of them for programs, one for each service.
-  returned: success
-  type: list
-  elements: dict
-  contains:
-    rule:
-      description: Name of the rule, which O(ignore) takes.
-      returned: always
-      type: str
-    severity:
-      description: C(error), C(warning) or C(notice).
-      returned: always
-      type: str
-    service:
-      description: Short name of the service. Empty where it is about something else.
-      returned: always
-      type: str
-    where:
-      description: What it is about, for example C(service web) or C(network shop_net).
-      returned: always
-      type: str
-    what:
-      description: What is wrong.
-      returned: always
-      type: str
-    remedy:
-      description: What to do.
-      returned: always
-      type: str
-"""
 
 
 from ansible.module_utils.basic import AnsibleModule

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _stack_lock
-short_description: "[INTERNAL] Let one deployer at a time work on a stack, or on the whole cluster"
-version_added: 0.1.0
+short_description: "[PRIVATE] Let one deployer at a time work on a stack, or on the whole cluster"
 description:
   - A lock is a Swarm config, C(<stack>_lock) or C(monsterstack.swarm.lock). The managers agree on
     its creation, so two deployers never both have it. It says who has it and from where.
@@ -25,9 +24,8 @@ description:
   - Taking and giving back leaves nothing behind, so neither counts as a change.
   - Whoever takes the lock of a stack learns what runs, at once and while nobody else changes it.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   scope:
     description: What is locked.
@@ -70,68 +68,9 @@ options:
   envelope_key:
     description: Keeps the engine's responses out of logs. Filled in by the action plugin.
     type: str
-attributes:
-  check_mode:
-    support: full
-    details: Looks whether the lock could be taken, and takes nothing.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-held:
-  description: Whether this playbook has the lock now.
-  returned: when O(state=taken) or O(state=released)
-  type: bool
-waited:
-  description: Seconds that it waited for others.
-  returned: when O(state=taken)
-  type: float
-others_worked:
-  description:
-    - Whether others were at work until the lock was there, so that what was seen before no longer
-      counts.
-  returned: when O(state=taken)
-  type: bool
-others:
-  description:
-    - The locks that are in the way, each with C(name), C(scope), C(holder), C(owner), C(age),
-      C(renewed) (seconds ago, null for one that is never renewed) and C(ends) (in seconds).
-  returned: when O(state=taken)
-  type: list
-  elements: dict
-recovered:
-  description: The locks that had run out and were removed, in the same form.
-  returned: when O(state=taken)
-  type: list
-  elements: dict
-locks:
-  description: All locks, in the same form.
-  returned: when O(state=read)
-  type: list
-  elements: dict
-lines:
-  description:
-    - The same, one line for people each.
-    - With O(state=freed) what was freed. The action plugin prints it when O(name) is given.
-  returned: when O(state=read) or O(state=freed)
-  type: list
-  elements: str
-running:
-  description:
-    - Also C(adopted), C(current), C(last), C(previous), C(history), C(releases), C(secrets) and
-      C(versions).
-    - They are what M(monsterstack.swarm._stack_release) returns when it reads.
-  returned: when O(state=taken) takes the lock of a stack
-  type: dict
-names:
-  description: The locks that were renewed.
-  returned: when O(state=renewed)
-  type: list
-  elements: str
-"""
 
 import time
 from collections.abc import Sequence

@@ -6,17 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _stack_logs_info
-short_description: "[INTERNAL] What the containers of a stack on this node wrote"
-version_added: 0.1.0
+short_description: "[PRIVATE] What the containers of a stack on this node wrote"
 description:
   - Reads the logs of a stack's tasks that run or ran on this node, as long as their containers are
-    there. P(monsterstack.swarm._merged_logs#filter) merges those of all nodes.
+    there. C(_merged_logs) merges those of all nodes.
   - Needs no manager.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
 options:
   stack:
     description: Name of the stack.
@@ -44,41 +41,6 @@ options:
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-exists:
-  description: Whether this node knows the stack and O(service), by a container or as a manager.
-  returned: always
-  type: bool
-lines:
-  description: The lines in the order of time, without colours.
-  returned: always
-  type: list
-  elements: dict
-  contains:
-    when:
-      description: The engine's time, in UTC with nanoseconds.
-      returned: always
-      type: str
-    task:
-      description: Short name of the service, with the slot if it has slots.
-      returned: always
-      type: str
-    text:
-      description: The line.
-      returned: always
-      type: str
-services:
-  description: Short names of the stack's services that have a container here.
-  returned: always
-  type: list
-  elements: str
-notes:
-  description: What could not be read, and why.
-  returned: always
-  type: list
-  elements: str
-"""
 
 import itertools
 import time

@@ -8,10 +8,10 @@ DOCUMENTATION = r"""
 module: _stack_obstacles
 short_description: "[PRIVATE] Remove what Swarm cannot update in place"
 description:
-  - Takes RV(monsterstack.swarm._stack_release#module:obstacles). Returns when the containers of the
+  - Takes C(obstacles) of C(_stack_release). Returns when the containers of the
     removed services have ended, so that no volume gets two writers.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   stack:

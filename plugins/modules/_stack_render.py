@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Write the stack file that would be deployed"
 description:
   - Writes a file on the controller that only its owner can read, also in check mode.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   path:
     description: The file to write.

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _stack_secrets
-short_description: "[INTERNAL] Create secrets and configs named by content; prune old ones"
-version_added: 0.1.0
+short_description: "[PRIVATE] Create secrets and configs named by content; prune old ones"
 description:
   - Swarm's secrets and configs cannot be changed. A new value gets a new name, the service is
     updated to it, and the old one is removed once nothing uses it.
@@ -16,9 +15,8 @@ description:
     HMAC-SHA256(O(key), name NUL value). Without the key the value cannot be guessed from it.
   - Values are sent over the engine's socket. They never stand in a result, a diff or a command.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   stack:
     description: Name of the stack.
@@ -48,7 +46,7 @@ options:
     type: str
   adopted:
     description:
-      - RV(monsterstack.swarm._stack_release#module:adopted), names that somebody else gave to
+      - C(adopted) of C(_stack_release), names that somebody else gave to
         secrets and configs, by those that this module would give them.
     type: dict
     default: {}
@@ -57,32 +55,9 @@ options:
     type: list
     elements: str
     default: []
-attributes:
-  check_mode:
-    support: full
-    details: Predicts names, creations and removals.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-names:
-  description: Full name by short name.
-  returned: when O(state=present)
-  type: dict
-created:
-  description: Full names that were created.
-  returned: when O(state=present)
-  type: list
-  elements: str
-removed:
-  description: Full names that were removed.
-  returned: when O(state=pruned)
-  type: list
-  elements: str
-"""
 
 from typing import Any
 

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Give services the spread that they had before a re
 description:
   - Runs on a manager.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   stack:

@@ -6,17 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _stack_state
-short_description: "[INTERNAL] Stop all services of a stack, or start them again"
-version_added: 0.1.0
+short_description: "[PRIVATE] Stop all services of a stack, or start them again"
 description:
   - A stopped service has no tasks. It keeps its place in the stack, its secrets, its networks and
     its published ports, and remembers its number of replicas.
   - Global services are stopped by a constraint that no node meets. Jobs are left alone.
   - Deploying the stack again starts it, too.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   stack:
     description: Name of the stack.
@@ -40,22 +38,9 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-lines:
-  description: What became of each service. The action plugin prints it.
-  returned: always
-  type: list
-  elements: str
-"""
 
 import time
 

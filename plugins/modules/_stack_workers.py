@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Start services again whose tasks have exited with 
 description:
   - Runs on a manager, and does not wait. The release's verdict covers the new tasks.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   stack:

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Pull the images that a node may have to run later"
 description:
   - The images are a cache, so the module reports no change, and a failed pull is only a warning.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   images:

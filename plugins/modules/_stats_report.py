@@ -8,11 +8,11 @@ DOCUMENTATION = r"""
 module: _stats_report
 short_description: "[PRIVATE] The resource use of all nodes' tasks as one table"
 description:
-  - Prints what M(monsterstack.swarm._task_stats_info) registered on the nodes as C(__task_stats),
+  - Prints what C(_task_stats_info) registered on the nodes as C(__task_stats),
     and writes it as JSON. Nodes without it are named at the end.
   - Runs on the controller and contacts no host.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   nodes:
     description: Inventory names of the nodes.
@@ -33,7 +33,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 RETURN = r"""
 tasks:
   description:
-    - The tasks of M(monsterstack.swarm._task_stats_info), each with its C(node).
+    - The tasks of C(_task_stats_info), each with its C(node).
     - C(near_limit) lists those of V(cpus), V(memory) and V(pids) that are at 90 % of their limit.
   returned: success
   type: list

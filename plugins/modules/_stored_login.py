@@ -11,7 +11,7 @@ description:
   - Adds the login to the Docker client's configuration of the user who runs the module, as
     C(docker login) would. That command needs a registry that responds.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   address:
     description: The registry's host and port.

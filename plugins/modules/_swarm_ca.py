@@ -6,17 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _swarm_ca
-short_description: "[INTERNAL] Replace a swarm's CA, and wait until every node trusts it"
-version_added: 0.1.0
+short_description: "[PRIVATE] Replace a swarm's CA, and wait until every node trusts it"
 description:
   - Every node gets a certificate of the new CA. The services go on meanwhile.
   - A rotation that is under way already is waited for, and none is begun.
   - Refused while a node is not ready, since the rotation would wait for it for ever.
   - Join tokens hold a hash of the CA, so those that were written down before do not work any more.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   timeout:
     description: How many seconds to wait for the nodes.
@@ -25,35 +23,9 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-    details: Refuses what would be refused, and predicts the change.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-lines:
-  description: What became of it, for people. The action plugin prints it.
-  returned: success
-  type: list
-  elements: str
-resumed:
-  description: Whether a rotation was under way already.
-  returned: success
-  type: bool
-nodes:
-  description: How many nodes trust the new CA; how many there are, in check mode.
-  returned: success
-  type: int
-seconds:
-  description: How long it took.
-  returned: success
-  type: float
-"""
 
 import time
 

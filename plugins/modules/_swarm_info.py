@@ -6,162 +6,41 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _swarm_info
-short_description: "[INTERNAL] The whole Swarm as one manager sees it"
-version_added: 0.1.0
+short_description: "[PRIVATE] The whole Swarm as one manager sees it"
 description:
   - Nodes, services, tasks, overlay networks and recorded releases, in one call.
   - Returns no environment, no labels of containers and nothing of secrets.
   - A manager that cannot answer, such as one without quorum, is no failure. The answer says why.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
 options:
   drift:
-    description: Whether to compare the services with their releases, for RV(drift).
+    description: Whether to compare the services with their releases, for C(drift).
     type: bool
     default: false
-    version_added: 0.2.0
   neighbours:
-    description: Whether to check the networks that stacks share, for RV(neighbours).
+    description: Whether to check the networks that stacks share, for C(neighbours).
     type: bool
     default: false
-    version_added: 0.2.0
   routes:
     description:
-      - Requests each route through the edge, for RV(routes).
+      - Requests each route through the edge, for C(routes).
       - On a manager without a proxy of the edge, a route with a login or an allow list needs a
         temporary container.
     type: dict
-    version_added: 0.2.0
     suboptions:
       ca:
         description: Certificates to trust besides those of the host, as PEM text.
         type: str
         default: ''
   topology:
-    description: Whether to return RV(topology).
+    description: Whether to return C(topology).
     type: bool
     default: false
-    version_added: 0.2.0
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-answers:
-  description: Whether the host is a manager whose Swarm answers. Without it the rest is empty.
-  returned: always
-  type: bool
-error:
-  description: Why it does not answer, or null.
-  returned: always
-  type: str
-node_id:
-  description: The host's own node ID.
-  returned: always
-  type: str
-free_bytes:
-  description: The space on the fullest disk of the host's engine, or null.
-  returned: if the manager answers
-  type: int
-  version_added: 2.0.0
-certificate_seconds:
-  description: How long a node's certificate lasts.
-  returned: always
-  type: int
-nodes:
-  description: All nodes with role, availability, status, labels, resources and engine version.
-  returned: always
-  type: list
-  elements: dict
-services:
-  description:
-    - All services with image, release, running and desired tasks, ports and update state.
-    - A task on a node that is down does not count as running.
-    - C(hosts) are the names that the stack C(edge) leads to it.
-  returned: always
-  type: list
-  elements: dict
-tasks:
-  description:
-    - Tasks that are to run, then the newest that failed. C(networks) has names.
-    - The C(state) of one that ran on a node that is down is V(lost).
-  returned: always
-  type: list
-  elements: dict
-networks:
-  description: Overlay networks with C(encrypted) and C(mtu), which is 0 when it is Docker's own.
-  returned: always
-  type: list
-  elements: dict
-neighbours:
-  description:
-    - The doctor's findings about services that meet another stack's in a network, and about
-      networks that are nearly full.
-  returned: with O(neighbours=true), if the manager answers
-  type: list
-  elements: dict
-topology:
-  description: The fields of Docker's C(nodes), C(services) and C(tasks) that decide placement.
-  returned: with O(topology=true), if the manager answers
-  type: dict
-  version_added: 0.2.0
-locks:
-  description: The locks that deployers have, each as M(monsterstack.swarm._stack_lock) shows it.
-  returned: always
-  type: list
-  elements: dict
-jobs:
-  description:
-    - The scheduled jobs, with C(name), C(schedule), the C(next) and the C(last) run as text, the
-      recent C(runs), and the doctor's C(findings).
-    - Their runs are not among RV(services) and RV(tasks).
-  returned: always
-  type: list
-  elements: dict
-  version_added: 0.2.0
-endpoints:
-  description:
-    - The recent C(repairs) of lost endpoints and the C(postponed) ones, each with C(service),
-      C(node), C(task), C(outcome) and C(detail).
-    - C(unchecked) names the nodes that did not respond to the last check.
-  returned: if the manager answers
-  type: dict
-  version_added: 0.2.0
-certificates:
-  description:
-    - What the stack C(edge) shows to visitors, by C(host) and C(node), with C(not_before) and
-      C(not_after).
-    - C(error) says why a browser would refuse it, C(refused) why the authority gave no new one.
-  returned: always
-  type: list
-  elements: dict
-routes:
-  description:
-    - The response of each route whose service should run, as
-      RV(monsterstack.swarm.stack_verdict#module:routes) has it.
-  returned: with O(routes), if the manager answers
-  type: list
-  elements: dict
-  version_added: 0.2.0
-releases:
-  description: Recorded releases by stack, newest first.
-  returned: always
-  type: dict
-drift:
-  description:
-    - The services that differ from the last good release of their stack, with C(stack),
-      C(service), C(kind) (changed, removed, added or halted), the number of the C(release),
-      C(problem) and C(remedy).
-    - C(differences) has a line for each of C(keys), without values that may be secret.
-    - A stack that is locked is left out.
-  returned: with O(drift=true), if the manager answers
-  type: list
-  elements: dict
-  version_added: 0.2.0
-"""
 
 import contextlib
 import time

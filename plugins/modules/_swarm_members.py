@@ -6,17 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _swarm_members
-short_description: "[INTERNAL] Promote, demote and remove nodes without losing the quorum"
-version_added: 0.1.0
+short_description: "[PRIVATE] Promote, demote and remove nodes without losing the quorum"
 description:
   - Runs on a manager. First promotes, then demotes, then removes; waits after each step until it
     has taken effect, and looks at the quorum before each demotion.
   - Nodes that are not listed any more are passed over, so an interrupted run can be repeated.
-  - Does not move tasks, see M(monsterstack.swarm._node_drain).
+  - Does not move tasks, see C(_node_drain).
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   promote:
     description: IDs of nodes that are to be managers.
@@ -42,23 +40,9 @@ options:
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
-attributes:
-  check_mode:
-    support: full
-    details: Tells what would be done, and refuses what would be refused now.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-done:
-  description: What was done, in order.
-  returned: always
-  type: list
-  elements: str
-"""
 
 import time
 from typing import Any

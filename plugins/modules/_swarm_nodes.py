@@ -6,16 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _swarm_nodes
-short_description: "[INTERNAL] Set labels and availability of all nodes of a swarm in one call"
-version_added: 0.1.0
+short_description: "[PRIVATE] Set labels and availability of all nodes of a swarm in one call"
 description:
   - Runs on one manager, for all nodes. Waits until nodes that have just joined are listed as ready.
   - Of several nodes with one host name, the ready one is meant.
   - Setting a node to C(drain) does not wait until its tasks have moved.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   nodes:
     description: The nodes and what they are to look like.
@@ -71,27 +69,9 @@ options:
     description: How many seconds to wait until all the nodes are listed as ready.
     type: int
     default: 60
-attributes:
-  check_mode:
-    support: full
-    details: Predicts the change. A node that is not listed yet counts as changed.
-  diff_mode:
-    support: full
-    details: Shows labels and availability before and after, of the nodes that change.
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-nodes:
-  description:
-    - Per node C(hostname), C(id), C(status), C(changed), C(before) and C(after).
-    - The latter two hold C(labels) and C(availability). C(before) is null for a node that is
-      not listed yet, which only happens in check mode.
-  returned: success
-  type: list
-  elements: dict
-"""
 
 import functools
 from typing import Any

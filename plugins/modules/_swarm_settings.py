@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _swarm_settings
-short_description: "[INTERNAL] Change one of a swarm's own settings and keep all others"
-version_added: 0.1.0
+short_description: "[PRIVATE] Change one of a swarm's own settings and keep all others"
 description:
   - Reads the swarm's whole Spec, changes what is asked for, and posts the whole back, at the
     version that was read.
@@ -16,9 +15,8 @@ description:
     M(community.docker.docker_swarm) with C(state=present) does to a swarm that exists.
   - Runs on one manager.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   autolock:
     description: Whether the managers' keys are encrypted at rest. Without it that stays as it is.
@@ -36,23 +34,9 @@ options:
       - A task history of 0 alone is somebody's wish and stays.
     type: bool
     default: false
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-    details: Shows the settings that change, before and after.
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-lines:
-  description: One line per setting that changes, with its value before and after.
-  returned: success
-  type: list
-  elements: str
-"""
 
 from typing import Any
 

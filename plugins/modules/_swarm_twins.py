@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _swarm_twins
-short_description: "[INTERNAL] Remove stale nodes, and give their labels to the successors"
-version_added: 0.1.0
+short_description: "[PRIVATE] Remove stale nodes, and give their labels to the successors"
 description:
   - A machine that leaves a swarm and joins again, or is reinstalled, gets a new ID. Its old entry
     stays in the list as Down, with the labels that placements rely on.
@@ -15,9 +14,8 @@ description:
     demoted and removed. A Down node without such an heir stays as it is.
   - Runs on one manager, for all nodes.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   timeout:
     description:
@@ -25,23 +23,9 @@ options:
         knows of a node that is listed as unknown whether it is down.
     type: int
     default: 120
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-    details: Shows the heirs' labels before and after.
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-removed:
-  description: Per removed node C(hostname), C(id), C(role), and C(heir), the ID of its heir.
-  returned: success
-  type: list
-  elements: dict
-"""
 
 import functools
 from typing import Any

@@ -6,17 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _swarm_unlock
-short_description: "[INTERNAL] Give a locked manager its key"
-version_added: 0.1.0
+short_description: "[PRIVATE] Give a locked manager its key"
 description:
   - With autolock a manager whose engine restarts waits for the swarm's unlock key.
   - The key goes over the engine's socket. It never stands in a result or a command.
   - An engine that got its key may become active without the swarm's network (seen on 26.1.5, after
-    a quarter to a half of all starts). RV(gossip) says so, and O(restarts) heals it.
+    a quarter to a half of all starts). C(gossip) says so, and O(restarts) heals it.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
-  - monsterstack.swarm.attributes
 options:
   keys:
     description:
@@ -36,28 +34,9 @@ options:
       - Each time takes a manager away, so give it to one manager after the other.
     type: int
     default: 0
-attributes:
-  check_mode:
-    support: full
-    details: Predicts the change, without trying the key.
-  diff_mode:
-    support: none
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-state:
-  description: >-
-    The node's state afterwards: active; pending while there is no quorum, which is for the other
-    managers to mend; locked in check mode.
-  returned: success
-  type: str
-gossip:
-  description: Whether the engine has opened the swarm's network (7946/tcp), within 15 seconds.
-  returned: when the state is active, unless nothing was to be done
-  type: bool
-"""
 
 import socket
 import time

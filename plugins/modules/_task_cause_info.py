@@ -10,7 +10,7 @@ short_description: "[PRIVATE] What a node knows of a task that failed"
 description:
   - A node that cannot be reached returns nothing. The run goes on, and releases its lock.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   container:

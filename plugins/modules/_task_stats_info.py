@@ -11,7 +11,7 @@ description:
   - Samples every running container twice, two seconds apart, as C(docker stats) does.
   - Needs no manager.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   stack:

@@ -12,7 +12,7 @@ description:
   - Writes O(folders), O(files) and O(secrets) in that order. Missing folders are created.
   - Each file is replaced atomically, and keeps its owner.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   files:
     description: The contents by path, with the mode V(0644).

@@ -11,7 +11,7 @@ description:
   - Runs the program and the systemd units that the role C(volume_backup) installs.
   - In check mode it does not contact the repository.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   command:
     description:

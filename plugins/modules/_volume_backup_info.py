@@ -10,7 +10,7 @@ short_description: "[PRIVATE] List the snapshots, and the volumes that services 
 description:
   - Reads the repository with the program that the role C(volume_backup) installs.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   snapshots:

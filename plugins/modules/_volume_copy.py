@@ -12,7 +12,7 @@ description:
     that was there is kept under another name. A source is never changed.
   - Only V(measured) runs in check mode.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   state:

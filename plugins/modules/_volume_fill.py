@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Decide which backups the volumes get before their 
 description:
   - Works on the controller, for C(fill.yml) of the role C(stack).
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
 options:
   step:
     description: V(volumes) lists the mounts, and V(plan) chooses their snapshots and nodes.

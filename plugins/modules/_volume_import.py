@@ -8,9 +8,9 @@ DOCUMENTATION = r"""
 module: _volume_import
 short_description: "[PRIVATE] Inspect the source and the target of an import"
 description:
-  - Changes no volume. M(monsterstack.swarm._volume_restore) does that.
+  - Changes no volume. C(_volume_restore) does that.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   state:

@@ -18,7 +18,7 @@ description:
   - V(exported) copies the node's sources into scratch volumes, and V(merged) moves those into the
     volumes. V(cleaned) removes the scratch volumes and the merged saved copies.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   state:

@@ -10,7 +10,7 @@ short_description: "[PRIVATE] Plan the move of a volume to another node or to sh
 description:
   - Runs on a manager, and reads the stack's current release.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   stack:

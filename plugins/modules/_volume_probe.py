@@ -11,7 +11,7 @@ description:
   - Tells what a node holds of the mounts of a release. A server that does not answer is a result.
   - A write test creates one temporary file and removes it, also in check mode.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   node:

@@ -13,7 +13,7 @@ description:
   - So is a host folder or file. System paths, sockets and devices are never written to.
   - In check mode it reports a change for V(replaced), and reads no backup.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   state:

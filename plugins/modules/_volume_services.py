@@ -12,7 +12,7 @@ description:
   - A service that this module stops gets a label with the nodes of its tasks. It starts on these
     nodes again, also after an interrupted run. A service that was already stopped stays so.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal.private
+  - monsterstack.swarm.private
   - monsterstack.swarm.engine
 options:
   state:

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _work_plan
-short_description: "[INTERNAL] Find the hosts on which roles have something to do"
-version_added: 0.1.0
+short_description: "[PRIVATE] Find the hosts on which roles have something to do"
 description:
   - Evaluates the variable C(ROLE_needs) of each role for every host of the play, with that host's
     variables. The inputs of the roles stand under C(vars) of the task.
@@ -16,39 +15,7 @@ description:
   - One task does it for all hosts, so a host without work costs no task, not even a skipped one.
   - Fails if a role refuses its inputs for a host. Names the engines that keep other settings.
 extends_documentation_fragment:
-  - monsterstack.swarm.internal
-  - monsterstack.swarm.attributes
-  - monsterstack.swarm.attributes.reads
-  - monsterstack.swarm.attributes.controller
-options:
-  roles:
-    description:
-      - Roles of this collection. Their names count as their tags, so C(--tags) and C(--skip-tags)
-        leave out here what they leave out later.
-    type: list
-    elements: str
-    required: true
+  - monsterstack.swarm.private
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-work:
-  description: Hosts on which a role has something to do, by role. Other roles are left out.
-  returned: when nothing is refused
-  type: dict
-turns:
-  description: Nodes of a running cluster that have to be drained for it, one after the other.
-  returned: when nothing is refused
-  type: list
-  elements: str
-lock:
-  description: Whether any of it needs the cluster's lock.
-  returned: when nothing is refused
-  type: bool
-findings:
-  description: Why the roles refuse their inputs.
-  returned: when refused
-  type: list
-  elements: str
-"""

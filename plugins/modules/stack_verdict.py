@@ -40,7 +40,7 @@ options:
   before:
     description:
       - Version index by short service name before the deployment, as
-        RV(monsterstack.swarm._stack_release#module:versions) has it.
+        C(versions) of C(_stack_release) has it.
       - A service that still has it was not updated. How an earlier update ended does not count.
     type: dict
     default: {}
@@ -100,7 +100,7 @@ options:
         default: ''
   settled:
     description:
-      - What RV(monsterstack.swarm._stack_release#module:settled) was a moment ago.
+      - What C(settled) of C(_stack_release) was a moment ago.
       - Unless it is empty or O(routes) is given, the action plugin returns it as it is and calls
         no manager.
     type: dict

@@ -66,6 +66,10 @@ def _volumes_on_disk(data_root: str) -> list[str] | None:
 def read_engine(module: AnsibleModule) -> dict[str, Any]:
     """Return host_info's facts about the engine, its data and its swarm.
 
+    The lists of images, ports and stacks are empty without the option `services`. `images` has those
+    that our services or builds brought, and `digests` all. `sources` and `bases` have the hash of
+    the sources and the base images of our builds, by name:tag and name@digest.
+
     A manager adds a `recording` of its services, which holds secrets and must be sealed.
     """
     written = read(DAEMON_JSON)
@@ -122,6 +126,7 @@ def read_engine(module: AnsibleModule) -> dict[str, Any]:
     key = read(f"{root}/swarm/certificates/swarm-node.key") or ""
     swarm = host.summarise_swarm(info, certificate, key)
     result["swarm"] = swarm
+    # A node's data may be in the usual folder while the engine uses another one.
     left = os.path.realpath(dockerd.DATA_ROOT) != root and swarm["state"] == "inactive"
     left = left and os.path.exists(f"{dockerd.DATA_ROOT}/swarm/certificates/swarm-node.crt")
     result["left_root"] = dockerd.DATA_ROOT if left else None

@@ -51,10 +51,13 @@ def summarise(engine: Engine, stacks: Sequence[str]) -> dict[str, Any]:
     return {
         **({RUNNING_FACT: running} if running else {}),
         **({"tied_data": tied} if tied else {}),
+        # These services have no task while one node is away, or while they restart.
         **({"single_points": points} if points else {}),
         **({"stack_protections": protections} if protections else {}),
+        # A database's move has turned the maintenance page of these stacks on.
         **({"move_pages": pages} if pages else {}),
         **({"edge": asdict(edge)} if edge else {}),
+        # The projects' names are by stack, and the cluster's owner is under (cluster).
         **({"owners": projects} if projects else {}),
         **({"recovery": recovery_record.as_fact(recovery, services)} if recovery else {}),
         **({replacement_record.FACT: asdict(replacement)} if replacement else {}),
@@ -81,6 +84,7 @@ def _summarise_releases(
     return {
         **history.summary(records, running, secrets),
         "standing": standing(engine, stack, records, running, names),
+        # Each node may have to run these images later.
         "standby": standby.by_hostname(records, nodes, tasks),
     }
 

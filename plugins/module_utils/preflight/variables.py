@@ -43,7 +43,7 @@ RESULTS = (
     "archive_opened",
     "archive_plan",
     "guard_running",
-    "recovery_plan",
+    "recover_quorum_plan",
     "recover_quorum_twins",
     "stack_filled",
     "preflight_changed_nodes",

@@ -22,7 +22,7 @@ from ..controller_cache import users_cache
 COLLECTION = Path(__file__).resolve().parents[3]
 WORDS = COLLECTION / "playbooks/vars/words.yml"
 # Only playbooks set these roles' inputs, so such a name in an inventory is not meant for them.
-OPERATIONS = ("archive", "guard", "node_turn", "recovery", "release", "preflight")
+OPERATIONS = ("archive", "guard", "node_turn", "preflight", "recover_quorum", "release")
 # Inputs of the other roles by which playbooks say what is worked on, and what may be destroyed.
 TARGETS = (
     "stack_alone",

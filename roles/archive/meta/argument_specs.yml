@@ -3,8 +3,8 @@ argument_specs:
   main:
     short_description: Makes and restores encrypted archives of a swarm and its volumes
     description:
-      - Registers C(archive_opened), the answer of P(monsterstack.swarm._sealed_archive#module), and C(archive_plan), that of
-        P(monsterstack.swarm._backup_plan#module).
+      - Registers C(archive_opened), the answer of C(_sealed_archive), and C(archive_plan), that of
+        C(_backup_plan).
     options:
       archive_step:
         type: str
@@ -27,16 +27,16 @@ argument_specs:
         type: dict
         no_log: true
         required: true
-        description: Recipients and identity, as P(monsterstack.swarm._sealed_archive#module) takes them.
+        description: Recipients and identity, as C(_sealed_archive) takes them.
       archive_cluster:
         type: dict
         default: {}
-        description: For a backup, the result of P(monsterstack.swarm._cluster_plan#module).
+        description: For a backup, the result of C(_cluster_plan).
       archive_volumes:
         type: list
         elements: dict
         default: []
-        description: Volumes that a backup keeps, as P(monsterstack.swarm._node_archive#module) takes them.
+        description: Volumes that a backup keeps, as C(_node_archive) takes them.
       archive_stacks:
         type: list
         elements: str
@@ -65,7 +65,7 @@ argument_specs:
       archive_host_info:
         type: dict
         default: {}
-        description: For the plan of a restore, what P(monsterstack.swarm._host_info#module) said of this host.
+        description: For the plan of a restore, what C(_host_info) said of this host.
       archive_without:
         type: list
         elements: str

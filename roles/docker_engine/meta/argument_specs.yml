@@ -8,7 +8,7 @@ argument_specs:
       docker_engine_host:
         type: dict
         required: true
-        description: The result of P(monsterstack.swarm._host_info#module) for this host.
+        description: The result of C(_host_info) for this host.
       docker_engine_source:
         type: str
         choices: [auto, distribution, docker, present]

@@ -4,8 +4,8 @@ argument_specs:
     short_description: Locks and a probe around any work
     description:
       - Takes the locks, begins to ask for the page, does the work, and ends all of it after success and failure.
-      - Registers C(guard_running), the answer of P(monsterstack.swarm._stack_lock#module) for O(guard_stack), and C(guard_probed), that
-        of P(monsterstack.swarm._availability_probe#module) when the probe has ended.
+      - Registers C(guard_running), the answer of C(_stack_lock) for O(guard_stack), and C(guard_probed), that
+        of C(_availability_probe) when the probe has ended.
     options:
       guard_work:
         type: raw
@@ -38,7 +38,7 @@ argument_specs:
       guard_probe:
         type: dict
         default: {}
-        description: The probe that runs meanwhile, as P(monsterstack.swarm._availability_probe#module) takes it; empty for none.
+        description: The probe that runs meanwhile, as C(_availability_probe) takes it; empty for none.
       guard_probe_through:
         type: str
         default: ""

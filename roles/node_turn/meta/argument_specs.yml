@@ -25,7 +25,7 @@ argument_specs:
       node_turn_probe:
         type: dict
         default: {}
-        description: The probe that runs meanwhile, as P(monsterstack.swarm._availability_probe#module) takes it; empty for none.
+        description: The probe that runs meanwhile, as C(_availability_probe) takes it; empty for none.
       node_turn_probe_through:
         type: str
         description: Host that stands for the probe. By default that of O(node_turn_through).
@@ -36,7 +36,7 @@ argument_specs:
       node_turn_smoke:
         type: dict
         default: {}
-        description: What a visitor must get through this node, as options of P(monsterstack.swarm._http_smoke#module); empty for nothing.
+        description: What a visitor must get through this node, as options of C(_http_smoke); empty for nothing.
       node_turn_credentials_dir:
         type: path
         required: true

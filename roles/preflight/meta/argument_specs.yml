@@ -109,7 +109,7 @@ argument_specs:
         elements: str
         choices: [docker_engine, swarm, registry, shared_storage, virtual_address, volume_backup]
         default: []
-        description: Roles whose work is planned, by P(monsterstack.swarm._work_plan#module).
+        description: Roles whose work is planned, by C(_work_plan).
       preflight_lock:
         type: str
         default: ""

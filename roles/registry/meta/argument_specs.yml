@@ -120,7 +120,7 @@ argument_specs:
       registry_host_info:
         type: dict
         required: true
-        description: The result of P(monsterstack.swarm._host_info#module) for this host.
+        description: The result of C(_host_info) for this host.
       registry_node_address:
         type: str
         description: Address of this node, for C(/etc/hosts). By default one that the node itself has.

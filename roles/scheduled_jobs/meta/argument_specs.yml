@@ -7,7 +7,7 @@ argument_specs:
       scheduled_jobs_host_info:
         type: dict
         required: true
-        description: The host's result of M(monsterstack.swarm._host_info).
+        description: The host's result of C(_host_info).
       scheduled_jobs_logins:
         type: list
         elements: dict

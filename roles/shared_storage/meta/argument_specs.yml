@@ -36,7 +36,7 @@ argument_specs:
       shared_storage_host_info:
         type: dict
         default: {}
-        description: The result of P(monsterstack.swarm._host_info#module) for this host; empty for a server that is no node.
+        description: The result of C(_host_info) for this host; empty for a server that is no node.
       shared_storage_force:
         type: bool
         default: false

@@ -21,7 +21,7 @@ argument_specs:
       stack_document:
         type: dict
         default: {}
-        description: The compose file as data, as P(monsterstack.swarm._plain_stack#lookup) reads it.
+        description: The compose file as data, as C(_plain_stack) reads it.
       stack_release_tag:
         type: str
         required: true
@@ -83,11 +83,11 @@ argument_specs:
       stack_host_info:
         type: dict
         required: true
-        description: The result of P(monsterstack.swarm._host_info#module) for this host.
+        description: The result of C(_host_info) for this host.
       stack_running:
         type: dict
         required: true
-        description: The result of P(monsterstack.swarm._stack_release#module) before the release.
+        description: The result of C(_stack_release) before the release.
       stack_dir:
         type: path
         default: /var/lib/monsterstack-swarm/stacks
@@ -107,7 +107,7 @@ argument_specs:
         default: {}
         description:
           - The smoke test that must pass before the release is recorded, with C(addresses), C(port) and C(checks) as
-            P(monsterstack.swarm._http_smoke#module) takes them. Empty for no test.
+            C(_http_smoke) takes them. Empty for no test.
           - Requests are sent from the controller, or from the manager with C(asked_from=host). C(inside) are the addresses by which
             the manager reaches the nodes, for a controller that reaches none of them.
           - With C(nodes), the inventory names of the addresses, a port in mode C(host) is checked only where a task runs.
@@ -195,7 +195,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Results of M(monsterstack.swarm._image_info). The lint compares their platforms with the nodes.
+        description: Results of C(_image_info). The lint compares their platforms with the nodes.
       stack_lint_rules:
         type: dict
         default: {}

@@ -8,7 +8,7 @@ argument_specs:
       swarm_plan:
         type: dict
         required: true
-        description: The result of P(monsterstack.swarm._cluster_plan#module).
+        description: The result of C(_cluster_plan).
       swarm_nodes:
         type: list
         elements: dict
@@ -19,7 +19,7 @@ argument_specs:
         elements: dict
         default: []
         description:
-          - The nodes as P(monsterstack.swarm._host_info#module) listed them on a manager in this run.
+          - The nodes as C(_host_info) listed them on a manager in this run.
           - Where they show that nothing is to be done, the call that compares them is saved.
       swarm_advertise_address:
         type: str
@@ -60,7 +60,7 @@ argument_specs:
       swarm_host_info:
         type: dict
         default: {}
-        description: The host's result of P(monsterstack.swarm._host_info#module). Without it the paths between the nodes are not checked.
+        description: The host's result of C(_host_info). Without it the paths between the nodes are not checked.
       swarm_managers:
         type: list
         elements: str

@@ -14,7 +14,7 @@ argument_specs:
       virtual_address_host_info:
         type: dict
         required: true
-        description: The result of P(monsterstack.swarm._host_info#module) for this host.
+        description: The result of C(_host_info) for this host.
       virtual_address_nodes:
         type: dict
         default: {}

@@ -106,4 +106,4 @@ argument_specs:
       volume_backup_host_info:
         type: dict
         required: true
-        description: The result of M(monsterstack.swarm._host_info) for this host.
+        description: The result of C(_host_info) for this host.

@@ -25,3 +25,11 @@ def test_every_plugin_has_a_caller():
             used.update(names - {path.stem} if path.parent.name in KINDS else names)
     plugins = {path.stem for kind in KINDS for path in (PROJECT / "plugins" / kind).glob("*.py")}
     assert plugins - used - {"__init__"} == set()
+
+
+def test_every_plugin_that_the_manual_does_not_show_is_private():
+    shown = re.findall(r"^\| `(\w+)`", (PROJECT / "docs/plugins.md").read_text(), re.MULTILINE)
+    for kind in ("modules", "filter", "lookup", "callback"):
+        for path in (PROJECT / "plugins" / kind).glob("*.py"):
+            marks = (path.stem.startswith("_"), "[PRIVATE]" in path.read_text())
+            assert marks == (path.stem not in shown,) * 2, path
