@@ -14,6 +14,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.loader import lookup_loader
 
 from ..module_utils.credential.plan import VARIABLES
+from ..module_utils.lint.ports import check_ports
 from ..module_utils.model import bundled
 from ..module_utils.model.check_names import named, rejections, skipped
 from ..module_utils.model.findings import Finding, Level, error
@@ -32,7 +33,6 @@ from ..module_utils.preflight.inventory import (
     check_names,
     check_objects,
     check_placement_variables,
-    check_ports,
     check_service_names,
 )
 from ..module_utils.preflight.nodes import Wanted, check_nodes

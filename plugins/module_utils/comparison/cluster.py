@@ -23,6 +23,8 @@ from ..engine.manager_tools import Tools
 from ..images import configs as image_configs
 from ..images import data_images
 from ..jobs import schedules
+from ..lint import data, neighbours, public_ports
+from ..lint.data_facts import Release, good_files
 from ..model import references
 from ..model.api import Api
 from ..model.codec import decode, encode
@@ -52,8 +54,6 @@ from ..rollout import spread, timing, verdict
 from ..stackfile import compose, dialect, mounts, private_ports, relay, start_order
 from ..stackfile.schedule import is_cronjob
 from ..volumes import image_volumes
-from . import data, neighbours, public_ports
-from .data_facts import Release, good_files
 
 Changes = dict[str, changes.ServiceChange]
 

@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import combinations
 
-from ..model.findings import Finding, Level
+from ..model.findings import Finding, Level, error
+from ..model.ports import CLUSTER_PORT, DATA_PORT, GOSSIP_PORT
 from ..stackfile.compose import Compose, Service
 from ..stackfile.route_claims import DOES, claims, owner_of
 from ..stackfile.route_labels import misread, rules_of
@@ -22,6 +23,51 @@ EDGE_PORTS = ((80, "tcp"), (443, "tcp"))
 BEHIND_EDGE = (
     "Give the service a route with `edge_only: true` in definition.yml, or use another port."
 )
+RESERVED_PORTS = {
+    CLUSTER_PORT: "Swarm's managers",
+    GOSSIP_PORT: "Swarm's nodes",
+}
+LOCKED_OUT = "Publish another one: on this one the nodes would lock themselves out."
+
+
+def check_ports(
+    compose: Compose | None,
+    published: Sequence[int],
+    ssh_ports: Collection[int],
+    data_port: int = DATA_PORT,
+) -> list[Finding]:
+    """Report reserved ports, and ports that two services publish.
+
+    `ssh_ports` are the inventory's; only the hosts' facts show where sshd really listens. Two
+    services with the same port in mode host may run on different nodes, so they are left to the
+    lint, which knows the nodes.
+    """
+    findings: list[Finding] = []
+    reserved = {**dict.fromkeys(ssh_ports, "SSH"), **RESERVED_PORTS}
+    reserved[data_port] = "Swarm's overlay networks"
+    owners = {(port, "tcp"): ("another service", "ingress") for port in published}
+    wanted = [(number, "tcp", "registry_port") for number in published]
+    for service in compose.services.values() if compose else ():
+        for port in service.ports:
+            if not port.published:
+                continue
+            wanted.append((port.published, port.protocol, f"service {service.name}"))
+            key = (port.published, port.protocol)
+            owner, mode = owners.get(key, ("", "host"))
+            if owner and "ingress" in (mode, port.mode):
+                text = f"publishes port {port.published}/{port.protocol}, as does {owner}"
+                remedy = "Give one of them another port."
+                findings.append(error(f"service {service.name}", text, remedy, "port-taken"))
+            owners.setdefault(key, (f"the service {service.name}", port.mode))
+    for number, protocol, where in wanted:
+        if number in reserved:
+            text = f"port {number}/{protocol} belongs to {reserved[number]}"
+            remedy = LOCKED_OUT
+            findings.append(error(where, text, remedy, "port-reserved"))
+        elif not 0 < number < 65536:
+            remedy = "Use one of 1 to 65535."
+            findings.append(error(where, f"{number} is not a port", remedy, "port-reserved"))
+    return findings
 
 
 def check_port_conflicts(service: Service, swarm: Swarm) -> Iterator[Finding]:

@@ -31,12 +31,12 @@ from .dialect import check_own_names, check_own_proxy, relevant
 from .dropped import check_mesh
 from .facts import Swarm, eligible_nodes
 from .image_volumes import check_database_volume, check_image_volumes
-from .inventory import check_ports
 from .labels import check_labels
 from .objects import check_networks, check_objects
 from .ports import (
     check_host_ports,
     check_port_conflicts,
+    check_ports,
     check_routes,
     same_host_ports,
 )

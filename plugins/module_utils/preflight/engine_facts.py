@@ -66,9 +66,9 @@ def _volumes_on_disk(data_root: str) -> list[str] | None:
 def read_engine(module: AnsibleModule) -> dict[str, Any]:
     """Return host_info's facts about the engine, its data and its swarm.
 
-    The lists of images, ports and stacks are empty without the option `services`. `images` has those
-    that our services or builds brought, and `digests` all. `sources` and `bases` have the hash of
-    the sources and the base images of our builds, by name:tag and name@digest.
+    The lists of images, ports and stacks are empty without the option `services`. `images` has
+    those that our services or builds brought, and `digests` all. `sources` and `bases` have the
+    hash of the sources and the base images of our builds, by name:tag and name@digest.
 
     A manager adds a `recording` of its services, which holds secrets and must be sealed.
     """

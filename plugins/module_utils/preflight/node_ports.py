@@ -12,9 +12,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ..lint.ports import LOCKED_OUT
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
-from ..preflight.inventory import LOCKED_OUT
 from ..stackfile.compose import Compose
 
 Port = tuple[int, str]  # number and protocol

@@ -15,6 +15,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.capacity i
     check_capacity,
     room_lines,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.ports import check_ports
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import placement
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Finding
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.hosts import InventoryHost
@@ -31,7 +32,6 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.inven
     check_names,
     check_objects,
     check_placement_variables,
-    check_ports,
     check_service_names,
     check_tags,
 )

@@ -10,6 +10,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.ports import check_ports
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import (
     conditions,
     inventory,
@@ -90,7 +91,7 @@ def test_a_non_numeric_replica_count_is_rejected(demo):
 
 
 def test_a_port_reserved_by_swarm_is_rejected(demo):
-    said = inventory.check_ports(compose.parse(rendered(demo, {"port": 7946})), [5443], {22})
+    said = check_ports(compose.parse(rendered(demo, {"port": 7946})), [5443], {22})
     assert_one_line_has(said, ["service frontend: port 7946/tcp belongs to"])
 
 
