@@ -293,7 +293,7 @@ def main() -> None:
         other_firewall=peer_rules.look(),
         # A reload of a firewall removes them. Rules that cannot be read do not count as lost.
         docker_rules_lost=docker_rules.are_lost(engine["engine"]),
-        # The hash is empty if a setting differs from the file.
+        # It is empty if a setting differs.
         sysctl_sha256=sysctl.made_for(settings) if sysctl.in_force(settings, read) else "",
         kernel=platform.release(),
         python=platform.python_version(),
@@ -329,7 +329,6 @@ def main() -> None:
         job_timer=job_timer_runs(),
         stopped_units=stopped_units(),
         logged_in=logged_in(),
-        # A role whose file has the wanted hash needs no task.
         files=file_hashes(),
         hosts=host_parsers.parse_hosts(read("/etc/hosts") or ""),
         # cloud-init writes /etc/hosts from this template at each boot.

@@ -151,7 +151,7 @@ def summarise_engine(
     """Return host_info's `engine`. `info` is /info, or None if the engine does not respond.
 
     `settings_unread` means that daemon.json changed after the engine started, and `next_root` is
-    the data's folder once it is read. `min_api_version` is set for an engine newer than we know.
+    the data's folder once it is read.
     """
     settings, problem = parse_daemon_json(daemon_json)
     reported = info or {}

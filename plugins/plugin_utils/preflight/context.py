@@ -163,10 +163,10 @@ class Context:
         Raises AnsibleOptionsError for a missing stack or an invalid file.
         """
         of_stack = self.beside(stack=name)
-        (folder,) = of_stack.lookup(f"{OURS}stack_file", name, folder=True)
+        (folder,) = of_stack.lookup(f"{OURS}_stack_file", name, folder=True)
         found = {"name": name, "folder": folder}
         try:
-            return {**found, "file": of_stack.lookup(f"{OURS}stack_file", name)[0]}
+            return {**found, "file": of_stack.lookup(f"{OURS}_stack_file", name)[0]}
         except AnsibleOptionsError as problem:
             if not (self.from_record and os.path.isdir(folder)):
                 raise
@@ -385,7 +385,7 @@ class Context:
             return {}
         tag = stack.tag_from.get("value")
         options = {"name": stack.name, "file": stack.file, "tag": tag}
-        return dict(self.lookup(f"{OURS}plain_stack", stack.folder, **options)[0])
+        return dict(self.lookup(f"{OURS}_plain_stack", stack.folder, **options)[0])
 
     @cached_property
     def draft(self) -> Any:
@@ -444,7 +444,7 @@ class Context:
         """Return the settings for the stack's relay, or None without an edge."""
         if EDGE not in self.listed:
             return None
-        (folder,) = self.beside(stack=EDGE).lookup(f"{OURS}stack_file", EDGE, folder=True)
+        (folder,) = self.beside(stack=EDGE).lookup(f"{OURS}_stack_file", EDGE, folder=True)
         own = plain_stacks.values_of(folder, Definition(), {})
         # A run about another stack has not validated edge_env.
         if wrong := check_edge_values(self.edge_env, own):
@@ -514,7 +514,7 @@ class Context:
         """Return each listed stack's route hosts. Raises AnsibleError for a broken stack."""
         stacks = self._registered
         if list(stacks) != self.listed or any(one["unread"] for one in stacks.values()):
-            located = self.lookup(f"{OURS}stack_file", self.run.stack, all=True)
+            located = self.lookup(f"{OURS}_stack_file", self.run.stack, all=True)
             templar, raw = self.values.templar, self.values.raw
             stacks = stack_inputs.take(self._loader, templar, raw, located, {}, {})
         return {name: data["hosts"] for name, data in stacks.items()}

@@ -18,7 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile impor
 RECORDED = json.loads((Path(__file__).parents[1] / "recorded/engine_29_8.json").read_text("utf-8"))
 HOSTS = [
     InventoryHost(name, "managers" if name == "m1" else "workers", info=info)
-    for name, info in RECORDED["_host_info"].items()
+    for name, info in RECORDED["host_info"].items()
 ]
 
 

@@ -7,7 +7,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import (
     cluster as comparison,
 )
-from tests.unit.release import rehearsed_swarm as releases
+from tests.unit.comparison import rehearsed_swarm as releases
 
 pytestmark = [
     pytest.mark.skipif(not releases.DOCKER, reason="Docker's client is not installed."),
