@@ -129,7 +129,7 @@ START = 'if __name__ == "__main__":'
 
 def merged_calls(project, answers):
     """The texts of these plugins by path; none for a test that does not concern them."""
-    if not any(name.endswith((".stack_release", ".stack_lint")) for name in answers):
+    if not any(name.endswith(("._stack_release", "._stack_lint")) for name in answers):
         return {}
     action = "plugins/action/_release_plan.py"
     texts = {action: (project / action).read_text(encoding="utf-8") + SHARED + ON_THE_CONTROLLER}

@@ -114,7 +114,7 @@ import json, os
 
 def note(self, args, task_vars):
     with open(os.environ["STAND_INS"] + "/calls", "a") as file:
-        print(json.dumps({"module": ".http_smoke", "row": "", "host": "stack blog"}), file=file)
+        print(json.dumps({"module": "._http_smoke", "row": "", "host": "stack blog"}), file=file)
     return {}
 
 ActionModule._from_here = note
