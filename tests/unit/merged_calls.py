@@ -39,10 +39,10 @@ def stand_in(name, owner, function, args, result=lambda given: given):
         setattr(owner, function, lambda _engine, *more: result(answer(name, args(*more))))
 """
 ON_THE_CONTROLLER = """
-from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import (
-    cluster as cluster_lint,
-    comparison,
+from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import (
+    cluster as comparison,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import cluster as cluster_lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import codec
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import outage
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import pipelines
