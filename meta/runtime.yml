@@ -97,45 +97,45 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _standby_images:
       action_plugin: monsterstack.swarm._print_failure
-    cis_checks:
+    _cis_checks:
       action_plugin: monsterstack.swarm._print_failure
-    engine_start:
+    _engine_start:
       action_plugin: monsterstack.swarm._print_failure
-    image_info:
+    _image_info:
       action_plugin: monsterstack.swarm._print_failure
-    registry_login_info:
+    _registry_login_info:
       action_plugin: monsterstack.swarm._print_failure
-    job_absent:
+    _job_absent:
       action_plugin: monsterstack.swarm._service_spread
     _kernel_settings:
       action_plugin: monsterstack.swarm._print_failure
     _node_certificate:
       action_plugin: monsterstack.swarm._print_failure
-    private_file:
+    _private_file:
       action_plugin: monsterstack.swarm._print_failure
-    service_logins:
+    _service_logins:
       action_plugin: monsterstack.swarm._print_failure
     _stack_spread:
       action_plugin: monsterstack.swarm._service_spread
-    service_restart:
+    _service_restart:
       action_plugin: monsterstack.swarm._service_spread
-    stack_adoption:
+    _stack_adoption:
       action_plugin: monsterstack.swarm._print_failure
-    stack_logs_info:
+    _stack_logs_info:
       action_plugin: monsterstack.swarm._print_failure
-    stack_secrets:
+    _stack_secrets:
       action_plugin: monsterstack.swarm._print_failure
-    stack_state:
+    _stack_state:
       action_plugin: monsterstack.swarm._service_spread
-    swarm_info:
+    _swarm_info:
       action_plugin: monsterstack.swarm._print_failure
-    swarm_nodes:
+    _swarm_nodes:
       action_plugin: monsterstack.swarm._print_failure
-    swarm_settings:
+    _swarm_settings:
       action_plugin: monsterstack.swarm._print_failure
-    swarm_twins:
+    _swarm_twins:
       action_plugin: monsterstack.swarm._print_failure
-    swarm_unlock:
+    _swarm_unlock:
       action_plugin: monsterstack.swarm._print_failure
     _task_stats_info:
       action_plugin: monsterstack.swarm._print_failure

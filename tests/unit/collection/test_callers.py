@@ -2,6 +2,8 @@
 
 import re
 
+import yaml
+
 from tests.unit.playing import PROJECT
 
 KINDS = ("modules", "action", "filter", "lookup")
@@ -33,3 +35,8 @@ def test_every_plugin_that_the_manual_does_not_show_is_private():
         for path in (PROJECT / "plugins" / kind).glob("*.py"):
             marks = (path.stem.startswith("_"), "[PRIVATE]" in path.read_text())
             assert marks == (path.stem not in shown,) * 2, path
+
+
+def test_every_routed_module_exists():
+    routed = yaml.safe_load((PROJECT / "meta/runtime.yml").read_text())["plugin_routing"]["modules"]
+    assert set(routed) <= {path.stem for path in PROJECT.glob("plugins/modules/*.py")}
