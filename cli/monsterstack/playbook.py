@@ -118,4 +118,5 @@ def _settings(request: Request, project: Project) -> dict[str, str]:
     stack = {name: request.values[name] for name in STACK_VARIABLES if name in request.values}
     quiet = request.command.only_reads(request.values)
     invocation = Invocation(request.access.repeatable(), stack, list(request.replicas), quiet)
-    return settings | replace(invocation, yes=request.yes).environment()
+    invocation = replace(invocation, yes=request.yes, verbose=bool(request.verbosity))
+    return settings | invocation.environment()

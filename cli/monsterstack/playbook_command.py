@@ -128,7 +128,7 @@ def _option_sections(command: Subcommand) -> dict[str, list[click.Option]]:
         click.Option(
             ["-v", "--verbose"],
             count=True,
-            help="prints the ansible-playbook line; -vv also prints every task",
+            help="prints the details and the ansible-playbook line; -vv prints every task",
         ),
     ]
     if command.playbook == "init.yml":

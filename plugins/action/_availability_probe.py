@@ -15,6 +15,7 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.engine.daemon import detach
 from ..module_utils.engine.secure import Ways
 from ..module_utils.engine.waiting import attempts
+from ..module_utils.model.detail import Detail
 from ..module_utils.probe import filtered
 from ..module_utils.probe import samples as probe_samples
 from ..module_utils.probe import sender as probe
@@ -182,7 +183,8 @@ class ActionModule(ActionBase):
         if problem or (report["failed"] and args["fail_on_loss"]):
             return printing.refuse(self, lines, report=report)
         if args["print_report"]:
-            printing.say(self._display, lines)
+            has_news = report["failed"] or advice
+            printing.say(self._display, lines if has_news else [lines[0], *map(Detail, lines[1:])])
         return {"changed": False, "report": report, "lines": lines}
 
 

@@ -23,10 +23,10 @@ from ..module_utils.rollout.convergence import Verdict
 from ..module_utils.rollout.route_result import RouteResult
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.output import printing, progress
+from ..plugin_utils.release import release_source
 from ..plugin_utils.release.run_locks import RunLocks
 from ..plugin_utils.release.secret_mask import SecretMask
 from ..plugin_utils.release.stack_role import StackAction
-from ..plugin_utils.runtime import git
 
 
 class ActionModule(StackAction):
@@ -134,12 +134,10 @@ class ActionModule(StackAction):
     def _record_options(self, outcome: ReleaseOutcome) -> dict[str, Any]:
         request = self._request
         jobs = {name: body["image"] for name, body in self._comparison.jobs.items()}
-        stacks = self.variables.get("preflight_inputs", {}).get("stacks", {})
-        commit = outcome.stack in stacks and git.head(stacks[outcome.stack]["folder"])
         faults = unjudged.route_faults(decode(RouteResult, route) for route in outcome.routes)
         return {
             **({"route_faults": faults} if faults else {}),
-            **({"commit": commit} if commit and not request.config.values_only else {}),
+            **release_source.record_options(request.config, self._comparison, self.variables),
             **({"job_images": jobs} if jobs else {}),
             "stack": outcome.stack,
             "tag": outcome.tag,

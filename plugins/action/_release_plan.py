@@ -39,7 +39,7 @@ from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.preflight.container_choice import protect_or_ask
 from ..plugin_utils.preflight.container_data import TO_SAVE, ContainerData, Mode
 from ..plugin_utils.preflight.skip_checks import is_return, skip_checks
-from ..plugin_utils.release import import_question
+from ..plugin_utils.release import import_question, plan_report
 from ..plugin_utils.release.inputs import RoleInputs
 from ..plugin_utils.release.planner import Planner, RejectedError
 from ..plugin_utils.release.remote_manager import RemoteManager
@@ -205,11 +205,12 @@ class ActionModule(StackAction):
         if lint := _plain(planned.lint):
             options = lint_options(request, planned.comparison)
             options["report"] = self._inputs.value("lint_report")
-            if problem := lint_report.publish(self._display, options, False, lint):
+            is_ordinary = plan_report.is_ordinary(planned)
+            if problem := lint_report.publish(self._display, options, False, lint, is_ordinary):
                 return printing.refuse(self, problem)
             for warning in lint["warnings"]:
                 self._display.warning(as_typed(warning))
-        printing.say(self._display, plan.lines)
+        plan_report.publish(self._display, planned)
         # plan.yml rejects in a task of its own, so that its caller still gets the file's text.
         if plan.rejections and releases:
             return printing.refuse(self, plan.rejections)

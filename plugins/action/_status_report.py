@@ -51,7 +51,8 @@ class ActionModule(ControllerAction):
                 msg = f"none of {', '.join(statuses)} is a manager of a swarm. site.yml makes one."
             return printing.refuse(self, msg)
         if args["releases"]:
-            return printing.say(self._display, status.releases_lines(found[1], args["releases"]))
+            lines = status.releases_lines(found[1], args["releases"])
+            return printing.say(self._display, lines, quoted=True)  # they have commits' subjects
         newest: list[dict[str, Any]] = next(
             (
                 info["images"]

@@ -14,6 +14,8 @@ description:
   - The run that creates a cluster lists its phases, and prints a heading when each begins.
   - A run ends with Ansible's recap, the total time and, if it failed, the cause. A read-only
     subcommand of C(monsterstack) gets no recap.
+  - A deploy and a rollback print only what changes, when the site is live, warnings and the result.
+    Their other lines are in C(result.json), and are printed with C(--check) and C(--diff).
   - With C(-v) it prints what P(ansible.builtin.default#callback) prints. The options apply to
     that output.
 author: The monsterstack.swarm contributors (@monsterstack)
@@ -26,6 +28,7 @@ requirements:
 
 import atexit
 import time
+from pathlib import Path
 from typing import Any
 
 from ansible import constants
@@ -44,6 +47,7 @@ from ..plugin_utils.runtime import left_out
 COUNTERS = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
 # These actions run as a manager for its variables, but write only the project's files.
 ON_CONTROLLER = ("_project_add", "_project_backups", "_project_staging", "_credentials_export")
+BRIEF_PLAYBOOKS = ("deploy.yml", "rolling_update.yml", "rollback.yml")
 
 
 class Concise(heartbeat.CallbackModule):
@@ -59,11 +63,14 @@ class Concise(heartbeat.CallbackModule):
         self._invocation = Invocation.current()
         self._quiet = bool(self._invocation and self._invocation.quiet)
         # An interrupted run has no recap.
-        atexit.register(lambda: self._print(self._failures.take()))
+        atexit.register(lambda: self._print(self._take_failures()))
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
         super().v2_playbook_on_start(playbook)
         self._began = time.monotonic()
+        is_verbose = bool(self._invocation and self._invocation.verbose)
+        wants_all = is_verbose or _compat.cli_option("check") or _compat.cli_option("diff")
+        printing.Output.brief = Path(playbook._file_name).name in BRIEF_PLAYBOOKS and not wants_all
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         super().v2_playbook_on_task_start(task, is_conditional)
@@ -72,7 +79,7 @@ class Concise(heartbeat.CallbackModule):
             self._display.display("")
             self._print([progress.stamped(heading)], constants.COLOR_HIGHLIGHT)
         if task.args.get("_raw_params") == "clear_host_errors":  # the run continues
-            self._print(self._failures.take())
+            self._print(self._take_failures())
 
     def v2_runner_on_ok(self, result: Any) -> None:
         super().v2_runner_on_ok(result)
@@ -134,7 +141,7 @@ class Concise(heartbeat.CallbackModule):
         if not self._quiet:
             self._print_recap(stats)
         seconds = time.monotonic() - self._began
-        if lines := self._failures.take():
+        if lines := self._take_failures():
             self._print([f"Failed after {seconds:.0f} s:"], constants.COLOR_ERROR)
             self._print(lines)
         elif self._left_out:
@@ -144,14 +151,19 @@ class Concise(heartbeat.CallbackModule):
         elif not self._quiet:
             self._print([f"Finished in {seconds:.0f} s."], constants.COLOR_OK)
 
+    def _take_failures(self) -> list[str]:
+        lines = self._failures.take()
+        return failures.without_logs(lines, printing.take_lines(printing.LOGS)) if lines else []
+
     def _print_recap(self, stats: Any) -> None:
-        self._display.display("")
+        if not printing.Output.brief:
+            self._display.display("")
         width = max(map(len, stats.processed), default=0)
         for host in sorted(stats.processed):
             counts = stats.summarize(host)
             counts["failed"] = counts["failures"]
             words = " ".join(f"{name}={counts[name]:<3}" for name in COUNTERS)
-            self._display.display(f"{host:{width}} : {words}".rstrip())
+            printing.print_details(self._display, [f"{host:{width}} : {words}".rstrip()])
 
     def _ended(self, result: Any) -> None:
         super()._ended(result)
@@ -162,7 +174,7 @@ class Concise(heartbeat.CallbackModule):
     def _print_changes(self) -> None:
         for text, hosts in self._changed.items():
             line = progress.stamped(f"{text}{heartbeat.on_hosts(sorted(hosts))}")
-            self._print([line], constants.COLOR_CHANGED)
+            printing.print_details(self._display, as_lines(line), constants.COLOR_CHANGED)
         self._changed.clear()
 
     def _print(self, lines: list[str], color: str | None = None) -> None:

@@ -316,6 +316,16 @@ class Run:
     result: dict[str, Any] = field(default_factory=dict)
 
     @property
+    def details(self) -> str:
+        """The lines that a brief release has left to its result.json."""
+        return "\n".join(self.result.get("details", ()))
+
+    @property
+    def everything(self) -> str:
+        """What it printed, and its details."""
+        return f"{self.output}\n{self.details}"
+
+    @property
     def text(self) -> str:
         """Its messages, with single blanks between the words: Ansible folds long lines."""
         return " ".join(PROGRESS.sub("", self.output).split())
@@ -353,7 +363,7 @@ class Run:
     def recap(self) -> dict[str, dict[str, int]]:
         """The recap's counters by host: {"m1": {"ok": 12, "changed": 0, …}}."""
         counters = {}
-        for host, words in re.findall(r"^(\S.*?)\s+: (ok=.*)$", self.output, re.MULTILINE):
+        for host, words in re.findall(r"^(\S.*?)\s+: (ok=.*)$", self.everything, re.MULTILINE):
             pairs = (word.split("=") for word in words.split())
             counters[host] = {key: int(value) for key, value in pairs}
         return counters

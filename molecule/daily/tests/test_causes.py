@@ -27,7 +27,7 @@ def test_a_clone_without_the_values_is_rejected_and_an_empty_value_passes(site):
         assert run.code == 2, run.output
         for word in ("[env-lost]", "SECRET_KEY", "ALLOWED_HOSTS"):  # the last one has a default
             assert word in run.errors
-        assert SECRET_KEY not in run.output
+        assert SECRET_KEY not in run.everything
     assert site.tasks() == tasks
 
     site.write(".env", dotenv.replace(SECRET_KEY, ""))

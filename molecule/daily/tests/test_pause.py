@@ -64,6 +64,6 @@ def test_requests_wait_while_a_service_with_a_volume_is_replaced(site, undo):
     site.write("page.txt", "edition-2\n")
     with clients(site) as results:
         run = site.succeed("deploy")
-    assert "pauses" not in run.output
+    assert "pauses" not in run.everything
     assert [one for one in results if one[1] != EXPECTED[one[0]]] == []
     assert max(seconds for _method, _status, seconds in results) < START_SECONDS - 1

@@ -34,7 +34,7 @@ def set_key(folder, stack, key):
 def succeed(folder, *words):
     run = monsterstack(folder, *words)
     assert run.code == 0, run.output
-    assert "new-key" not in run.output
+    assert "new-key" not in run.everything
     return run
 
 
@@ -75,8 +75,8 @@ def test_a_colleagues_clone_rotates_a_secret_in_production_and_in_staging(site, 
     tasks = cluster().stack_tasks(STACK)
     for command in ("deploy", "apply"):
         run = succeed(site.folder, command, "--stack", STACK)
-        assert "[env-vault]" not in run.output
-        assert SECRET_KEY not in run.output
+        assert "[env-vault]" not in run.everything
+        assert SECRET_KEY not in run.everything
     assert (cluster().stack_tasks(STACK), running_key(site, STACK)) == (tasks, NEW[STACK])
 
 

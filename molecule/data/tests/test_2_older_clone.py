@@ -44,7 +44,7 @@ def test_a_deploy_from_an_older_clone_warns_before_it_builds(notes, older):
     notes.write("page.txt", "from the newer commit\n")
     notes.commit("Edit the page")
     commit = notes.git("rev-parse", "--short=12", "HEAD").strip()
-    assert commit not in notes.succeed("deploy").output
+    assert commit not in notes.succeed("deploy").everything
     older.write("page.txt", "from the older clone\n")
     run = older.succeed("deploy")
     assert run.output.index(commit) < run.output.index("building web")

@@ -44,7 +44,7 @@ def test_no_planted_secret_is_found_after_a_good_and_a_failed_release(make_site)
 
     site.commit("Add all that git sees")
     texts = {"git": site.git("log", "--all", "--patch", "--text")}
-    texts |= {f"output {number}": run.output for number, run in enumerate(runs)}
+    texts |= {f"output {number}": run.everything for number, run in enumerate(runs)}
     texts |= {f"good {name}": text for name, text in reports.items()} | _reports(site)
     assert "from-the-image" in texts["git"]
     assert {"result.json", "junit.xml"} <= {name.rpartition("/")[2] for name in texts}

@@ -30,7 +30,7 @@ def test_later_mounts_arrive_with_their_committed_files_and_keep_new_ones(site):
     assert site.page() == "two"
     assert site.files("/uploads") == {"a.txt": "uploaded"}
     assert site.files("/storage") == {"index.json": "changed on the server"}
-    assert not [run.output for run in runs if "[data-not-imported]" in run.output]
+    assert not [run.output for run in runs if "[data-not-imported]" in run.everything]
 
 
 def with_local_database(site):

@@ -23,7 +23,7 @@ def test_an_ordinary_site_is_released_and_rolled_back_without_a_warning(site):
     assert site.change_nothing("deploy").changed == 0
     runs.append(site.succeed("rollback"))
     assert site.page() == "one"
-    assert not [line for run in runs for line in warnings_in(run.output)]
+    assert not [line for run in runs for line in warnings_in(run.everything)]
 
 
 class Django(defaults.InitSite):
@@ -51,7 +51,7 @@ def test_django_with_collectstatic_is_released_three_times_without_a_warning(mak
         site.write("page.txt", text)
         site.commit("Edit the page")
         run = site.succeed("deploy")
-        assert not warnings_in(run.output)
+        assert not warnings_in(run.everything)
         assert site.browser().request("/") == text
         site.browser().post("/notes/", text=text)
     assert site.get("/notes/") == {"notes": ["one", "two", "three"]}

@@ -23,7 +23,7 @@ def test_the_container_gets_the_typed_texts(site):
     site.commit("Add the values")
     run = site.succeed("deploy")
     assert (NUMBERS | VALUES).items() <= site.environment().items()
-    assert not [name for name in NUMBERS | VALUES if name in run.output]
+    assert not [name for name in NUMBERS | VALUES if name in run.everything]
 
 
 def test_a_service_that_runs_with_the_number_is_not_changed(make_site):

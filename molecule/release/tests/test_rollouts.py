@@ -35,7 +35,8 @@ def test_a_good_release_loses_nothing_and_is_brief(tiny, start):
     assert [one["version"] for one in good.report["versions"]] == ["1", "2"]
     assert set(good.report["by_node"]) == {node.address for node in cluster().nodes}
     tiny.responds_as("2")
-    assert len(run.output.splitlines()) <= 60, run.output
+    assert len(run.output.splitlines()) <= 20, run.output
+    assert f"{tiny.name} is live at http://" in run.output
 
 
 def test_a_bad_release_is_rolled_back_and_rollback_restores_what_ran(tiny, start):
@@ -57,7 +58,8 @@ def test_a_bad_release_is_rolled_back_and_rollback_restores_what_ran(tiny, start
     assert bad.run.release["put_back"] == {"number": 2, "tag": "2", "verdict": "converged"}
     waiting, _headline, report = bad.run.output.partition(f"Release 3 of the stack {tiny.name}")
     assert waiting.count("web | the table is missing") == 1, bad.run.output
-    assert "web | the table is missing" in report, bad.run.output
+    assert "web | the table is missing" not in report, bad.run.output
+    assert "web | the table is missing" in bad.run.errors
     assert bad.run.lost == 0, bad.report["failures"]
     assert tiny.record(3)["verdict"] == "rolled_back"
     tiny.responds_as("2")
@@ -112,12 +114,12 @@ def test_a_job_and_hooks_run_around_a_release_and_a_failed_job_ends_it(tiny):
     run = release("1", 0)
     assert run.code == 0, run.output
     assert run.verdicts == dict.fromkeys(("web", "db", "migrate"), "converged")
-    assert "tables of 1" in run.output
+    assert "tables of 1" in run.details
     # Nothing is left of the job that anything could start again.
     assert tiny.services() == {"web", "db"} == set(tiny.record(1)["images"])
     again = release("1", 0)
     assert (again.code, again.changed) == (0, 0), again.output
-    assert "tables of" not in again.output
+    assert "tables of" not in again.everything
     assert notes.read_text().splitlines() == ["before 1 ", "after 1 converged"]
 
     before = tiny.spec("web")

@@ -40,7 +40,7 @@ def test_files_beside_the_stack_file_follow_releases_and_data_stays(make_stack):
         configs={"name": {"file": "name.txt", "template_driver": "golang"}},
     )
     assert stack.succeed("site.yml", "--check").changed > 0
-    assert "s3cret" not in stack.succeed().output
+    assert "s3cret" not in stack.succeed().everything
     look = "cat /srv/page /srv/empty; /run.sh; cat /name; printenv SALT; touch /data/kept"
     assert stack.inside("sh", "-ec", look) == "oneran\nbeside_webs3cret{{x+y\n"
     assert bytes.fromhex(stack.inside("od", "-An", "-tx1", "/run/secrets/store")) == binary

@@ -16,7 +16,7 @@ from ..model.networks import MTU_OPTION
 from ..model.placement import eligible, node_from_api, read_constraints
 from ..model.references import parse_reference
 from ..model.stopped import constraints, is_stopped
-from ..records import history
+from ..records import history, listing
 from ..records.stored import RELEASE_LABEL, current_record, read_records
 from ..rollout import exits
 from ..stackfile import route_labels
@@ -253,7 +253,7 @@ def summarise_releases(configs: Iterable[Api]) -> dict[str, list[dict[str, Any]]
     """Return the recorded releases of each stack, newest first."""
     stacks: dict[str, list[dict[str, Any]]] = {}
     for record in read_records(configs):
-        summary = {key: record[key] for key in history.SUMMARY}
+        summary = {key: record[key] for key in history.SUMMARY if key in record}
         stacks.setdefault(record["stack"], []).append(summary)
     return dict(sorted(stacks.items()))
 
@@ -278,7 +278,7 @@ def releases_lines(answer: Mapping[str, Any], stack: str) -> list[str]:
         return [f"The stack {stack} was never released."]
     runs = any(service["stack"] == stack for service in answer["services"])
     gone = [] if runs else [f"None of them runs: the stack {stack} has no services now."]
-    return [*history.history_lines(records), *gone]
+    return [*listing.lines(records), *gone]
 
 
 def nodes_by_zone(nodes: Sequence[Api]) -> dict[str, list[Api]]:

@@ -19,10 +19,13 @@ from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
+from ..model.detail import Detail
+
 VARIABLE = "MONSTERSTACK_PROGRESS"  # in the module's environment: the pipe's path
 # In the module's environment: HOST_NAME=INVENTORY_NAME pairs, separated by commas.
 NAMES_VARIABLE = "MONSTERSTACK_NODE_NAMES"
 EVENT, LOG, STATUS, END = "event", "log", "status", "end"
+DETAIL, LIVE = "detail", "live"  # a routine event; the name of a stack whose site is live
 # Each batch costs the host an SSH session, so a status alone is sent less often.
 EVENT_SECONDS, STATUS_SECONDS = 0.5, 4.0
 # A finished module waits FIRST_SECONDS for a reader if none has come yet, else LAST_SECONDS.
@@ -34,7 +37,7 @@ MOST_EVENTS, MOST_CHARACTERS = 20, 400
 def event(text: str, kind: str = EVENT) -> None:
     """Print a line on the controller now. The kind LOG marks a line of an application's log."""
     if path := os.environ.get(VARIABLE):
-        _sender(path).events.append((kind, text))
+        _sender(path).events.append((DETAIL if isinstance(text, Detail) else kind, text))
 
 
 def status(text: str) -> None:

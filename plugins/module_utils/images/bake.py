@@ -20,9 +20,9 @@ from typing import IO, Any
 
 from ..engine import commands, private_files, progress
 from ..model.api import Api
-from ..rollout.events import Build
 from . import archive as image_archive
 from . import interruption
+from .build_events import Build
 from .build_memory import Guard
 from .built_images import BuiltImages, recipe
 from .context_copy import NOTHING, Copy, digest_of

@@ -13,21 +13,26 @@ from typing import Any
 from ..engine.client import short_name
 from ..model import replaced, stopped
 from ..model.api import Api
+from ..model.codec import encode
 from ..model.held import resumed
 from ..model.ignored import IGNORED
 from ..model.modes import mode_name
 from ..model.references import familiar, parse_reference
 from ..stackfile import compose, mounts
 from ..stackfile.schedule import is_cronjob
+from .source import Source
 from .stored import FORMAT, IMAGE_LABEL, Record, current_record
 
 # Records that differ only in these keys describe the same release.
 INCIDENTAL = (
     *("number", "when", "who", "commit", "compose", "undo", "retired"),
-    *("given_sha256", "format"),
+    *("given_sha256", "format", "source", "variables"),
 )
 ROUTE_FAULTS = "route_faults"
-SUMMARY = ("number", "tag", "when", "who", "verdict", "images", "replicas")
+SUMMARY = (
+    *("number", "tag", "when", "who", "verdict", "images", "replicas"),
+    *("commit", "source", "variables"),  # a record may lack these
+)
 
 
 def sha256(value: Any) -> str:
@@ -255,28 +260,6 @@ def previous_record(records: Sequence[Record]) -> Record | None:
     return next((record for record in records if record["number"] == number), None)
 
 
-def history_lines(records: Sequence[Record]) -> list[str]:
-    """Format the recorded releases for display, newest first."""
-    current = current_record(records)
-    lines: list[str] = []
-    for record in records:
-        mark = "*" if record is current else " "
-        images = ", ".join(
-            f"{name} {short_image(image).partition(':')[2]}"
-            for name, image in record["images"].items()
-        )
-        configs = "".join(
-            # The content's hash follows the last underscore of the name.
-            f", {name} {str((body or {}).get('name')).rpartition('_')[2][:7]}"
-            for name, body in sorted(((record.get("compose") or {}).get("configs") or {}).items())
-        )
-        lines.append(
-            f"{mark} {record['number']}: {record['tag']}, {record['verdict']}, {record['when']} by "
-            f"{record['who'] or 'unknown'}: {images}{configs}"
-        )
-    return lines
-
-
 def summary(
     records: Sequence[Record], running: Mapping[str, Mapping[str, Any]], secrets: Iterable[Api]
 ) -> dict[str, Any]:
@@ -296,7 +279,6 @@ def summary(
         "current": public(current),
         "last": public(records[0]) if records else None,
         "previous": public(previous_record(records)),
-        "history": history_lines(records),
         "releases": [
             {key: record[key] for key in (*SUMMARY, "tag_from") if key in record}
             for record in records
@@ -332,8 +314,9 @@ def make_record(
     """Return a record of what runs or, if the release did not converge, of what it tried to run.
 
     `given` has tag, verdict, who, when, secrets, scale, tag_from, job_images, commit, given_sha256
-    (of the file's text), route_faults and adopted (actual names of secrets and configs by generated
-    name). A missing `document` and None values in `given` are taken from `before`."""
+    (of the file's text), source, variables (the names of the changed ones), route_faults and
+    adopted (actual names of secrets and configs by generated name).
+    A missing `document` and None values in `given` are taken from `before`."""
     before = before or {}
     tag, secrets, scale = given["tag"], given["secrets"], given.get("scale")
     if document is not None:
@@ -353,6 +336,7 @@ def make_record(
     return {
         # Only a release from a git checkout has this key.
         **({"commit": commit} if commit else {}),
+        **{key: given[key] for key in ("source", "variables") if given.get(key)},
         # Only a release with a route that did not respond well has this key.
         **({ROUTE_FAULTS: dict(given[ROUTE_FAULTS])} if given.get(ROUTE_FAULTS) else {}),
         # Only a stack with jobs before its releases has this key.
@@ -387,8 +371,12 @@ def placed(record: Record, records: Sequence[Record], restores: int = 0) -> Reco
     `records` are those before it, and `restores` is the release that it rolls back to, or 0.
     """
     earlier = next((one for one in records if one["number"] == restores), record)
+    # `commit` is that of the stack's files, and an image may have been built from an older one.
+    same_tag = next((one for one in records if one["tag"] == record["tag"]), {})
+    source = Source.of(earlier if restores or "source" in record else same_tag)
     return {
         **{key: value for key, value in record.items() if key != "commit"},
+        **({"source": encode(source)} if source.commit or "commit" in earlier else {}),
         **({"commit": earlier["commit"]} if "commit" in earlier else {}),
         **({"job_images": earlier["job_images"]} if "job_images" in earlier else {}),
         "undo": _undo_target(record, records, restores),

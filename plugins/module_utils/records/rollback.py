@@ -30,9 +30,13 @@ def target(stack: str, summary: Mapping[str, Any], release: Any) -> dict[str, An
         found = next((one for one in releases if str(one["number"]) == str(release)), None)
         text = f"The stack {stack} has no release {release}."
     if not found:
-        history = "; ".join(summary.get("history") or ()) or "none"
+        history = ", ".join(_named(record) for record in summary.get("releases") or ()) or "none"
         raise MissingReleaseError(f"{text} Recorded releases: {history}.")
     return dict(found)
+
+
+def _named(record: Mapping[str, Any]) -> str:
+    return f"{record['number']} ({record['tag']}, {record['verdict']})"
 
 
 def is_beyond(summary: Mapping[str, Any]) -> bool:

@@ -73,6 +73,8 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
         job_images=params.get("job_images"),
         route_faults=params.get("route_faults"),
         commit=params.get("commit"),
+        source=params.get("source"),
+        variables=params.get("variables"),
         when=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
     )
     new = history.placed(new, records, params.get("restores", 0))

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import Any, Literal, TypedDict
 
 from ..model.api import Api
+from ..model.references import parse_reference
 from ..records.history import (
     config_hashes,
     configurations,
@@ -28,6 +29,8 @@ LISTED = {"configs": "source", "secrets": "source", "volumes": "target"}
 MOST_NAMED = 12
 # The reason of a service whose task should run, and has exited with 0.
 ENDED = "ended"
+# The settings that hold values, as changed_settings begins their names.
+VALUES = ("environment ", "secrets ")
 
 
 Action = Literal["new", "changed", "unchanged", "removed"]
@@ -167,6 +170,43 @@ def lines(entries: Mapping[str, ServiceChange]) -> list[str]:
         lines.append(f"{name}: {entry['action']}" + (f" ({', '.join(parts)})" if parts else ""))
         lines += [f"  by hand since then: {line}" for line in entry.get("by_hand", ())]
     return lines
+
+
+def is_ordinary(entry: ServiceChange) -> bool:
+    """Return whether a service stays as it is, or gets only another image or other values."""
+    reasons = set(entry.get("reasons", ()))
+    if entry["action"] != "changed" or not reasons:
+        return entry["action"] == "unchanged"
+    has_only_values = all(name.startswith(VALUES) for name in entry["changes"])
+    return reasons <= {"image", "config"} and has_only_values and not entry.get("by_hand")
+
+
+def grouped_lines(entries: Mapping[str, ServiceChange]) -> list[str]:
+    """Return one line for all services with the same ordinary changes."""
+    groups: dict[str, list[str]] = {}
+    for name, entry in entries.items():
+        if entry["action"] == "unchanged":
+            continue
+        parts = [_image_change(entry)] if "image" in entry["reasons"] else []
+        if "config" in entry["reasons"]:
+            parts += _abbreviated(entry["changes"]) or ["configuration"]
+        groups.setdefault(", ".join(parts), []).append(name)
+    return [f"{', '.join(names)}: changed ({text})" for text, names in groups.items()]
+
+
+def _image_change(entry: ServiceChange) -> str:
+    """Name only the tags of two images, if that tells them apart."""
+    images = entry["image_from"] or "", entry["image_to"] or ""
+    old, new = map(parse_reference, images)
+    if old.name == new.name and old.tag and new.tag and old.tag != new.tag:
+        return f"image {old.tag} -> {new.tag}"
+    return f"image {' -> '.join(map(short_image, images))}"
+
+
+def changed_variables(entries: Mapping[str, ServiceChange]) -> list[str]:
+    """Return the names of the variables and secrets that are added, changed or removed."""
+    settings = [name for entry in entries.values() for name in entry.get("changes", ())]
+    return sorted({name.partition(" ")[2] for name in settings if name.startswith(VALUES)})
 
 
 def _abbreviated(names: list[str]) -> list[str]:

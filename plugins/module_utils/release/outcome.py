@@ -281,7 +281,7 @@ class ReleaseOutcome:
         """
         if self.good:
             return self
-        rollback = None
+        rollback, failure = None, self.failure
         if self.in_step and not self.deployed:
             lines = [RETRY]
         elif not self.deployed:
@@ -304,6 +304,9 @@ class ReleaseOutcome:
             else:
                 rollback = Rollback(number, plan.current.tag, Verdict(restored["verdict"]))
                 lines = [f"Rolled back to {name}: {restored['verdict']}.", *restored["summary"]]
+                # The services that took the bad release are listed once, as they run now.
+                replaced = tuple(f"{service}: converged, " for service in self.services)
+                failure = [line for line in failure if not line.startswith(replaced)]
                 lines += last.get("newer_images", ())
                 lines += [
                     f"The job {job} ran again, as it is in that release: docs/stacks.md, A job "
@@ -313,7 +316,7 @@ class ReleaseOutcome:
                 lines.append(RETRY if rollback.verdict is Verdict.CONVERGED else DOCTOR)
         if withheld := self.withheld(plan):
             lines.insert(0, f"The routes of {', '.join(withheld)} are off until the next release.")
-        return replace(self, rollback=rollback, failure=[*self.failure, *causes, *lines])
+        return replace(self, rollback=rollback, failure=[*failure, *causes, *lines])
 
 
 def _is_failing_server(route: TaskResult) -> bool:

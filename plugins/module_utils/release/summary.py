@@ -10,6 +10,7 @@ from typing import Any
 
 from ..model.addresses import HOST_INFO, reached_at, with_port
 from ..model.codec import decode
+from ..model.detail import Detail
 from ..model.hosts import inventory_labels
 from ..rollout.convergence import WORK_ENDED
 from ..rollout.route_result import RouteResult
@@ -145,13 +146,17 @@ def release_summary(
         elif service.get("message") == WORK_ENDED:
             replicas = "(completed)"
         places = [names.get(node, node) for node in service["nodes"]]
-        lines.append(f"  {name} {replicas}  {digest}  {_places(places, zones)}")
+        line = f"  {name} {replicas}  {digest}  {_places(places, zones)}"
         if service["verdict"] != "converged":
-            lines.append(f"    {service['verdict']}: {service['message']}")
+            lines += [line, f"    {service['verdict']}: {service['message']}"]
+        elif service["running"] < service["desired"] and service["message"] != WORK_ENDED:
+            lines += [line, f"    {service['message']}"]
         elif service["running"] < service["desired"]:
-            lines.append(f"    {service['message']}")
+            lines += [Detail(line), Detail(f"    {WORK_ENDED}")]
         elif len(places) > 1 == len(set(places)) and movable:
-            lines.append(f"    all on {places[0]}: rebalance.yml spreads its tasks")
+            lines += [line, f"    all on {places[0]}: rebalance.yml spreads its tasks"]
+        else:
+            lines.append(Detail(line))
     if deployed and not dry:
         if restored := (files.get("recorded") or {}).get("number"):
             lines.append(f"  rolled back to number {restored}")
@@ -164,12 +169,12 @@ def release_summary(
         )
     is_plain = bool(files.get("files"))  # the stack has Compose or stack files, not a template
     if not (is_plain or cluster.get("workers")):
-        lines.append("  no workers: services for workers run on the managers")
+        lines.append(Detail("  no workers: services for workers run on the managers"))
     if not (is_plain or cluster.get("zones")):
-        lines.append("  no zones: tasks are spread over nodes, not over zones")
+        lines.append(Detail("  no zones: tasks are spread over nodes, not over zones"))
     if files.get("passed_over"):
         used, other = (", ".join(files[key]) for key in ("files", "passed_over"))
-        lines.append(f"  made from {used}; not read: {other}")
+        lines.append(Detail(f"  made from {used}; not read: {other}"))
     if is_plain and files.get("recorded") and not dry:
         lines.append(
             "  if the bad change is in the stack's files, revert it there too: the next site.yml "
@@ -189,7 +194,8 @@ def release_summary(
         lines += link_lines(files["links"], passwords or {}, nodes[0], hostvars[nodes[0]], stack)
     elif files.get("routes") and files.get("hosts"):
         origins = (f"https://{host}" for host in dict.fromkeys(files["hosts"]))
-        lines.append(f"through the edge: {'  '.join(origins)}")
+        line = f"through the edge: {'  '.join(origins)}"
+        lines.append(Detail(line) if result.get("routes") else line)
         serves = True
     requested = [decode(RouteResult, one) for one in result.get("routes") or ()]
     lines += [f"  {one.url}: {response_line(one)}" for one in requested]

@@ -86,6 +86,8 @@ class RunResult:
     database_copies: list[dict[str, Any]] = field(default_factory=list)
     # What recover.yml has restored, and the stacks that still wait for their projects.
     recovery: dict[str, Any] | None = None
+    # The lines that the brief output of a release has left out.
+    details: list[str] = field(default_factory=list)
     # The index in `releases` of each stack's release in progress.
     _places: dict[str, int] = field(default_factory=dict)
 
@@ -140,6 +142,7 @@ class RunResult:
             "unreachable": list(dict.fromkeys([*self.left_out, *unreachable])),
             "releases": [asdict(release) for release in self.releases],
             "probes": [asdict(probe) for probe in self.probes],
+            **({"details": self.details} if self.details else {}),
             **({"container_data": self.container_data} if self.container_data else {}),
             **({"saved_copies": self.saved_copies} if self.saved_copies else {}),
             **({"database_copies": self.database_copies} if self.database_copies else {}),

@@ -1,22 +1,23 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Turns a rollout's snapshots and a build's log into progress messages."""
+"""Turns a rollout's snapshots into progress messages."""
 
 from __future__ import annotations
 
 import math
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ..engine import progress
+from ..model.api import Api
+from ..model.detail import Detail
 from .snapshot import is_job
 from .verdict import Result, Snapshot, Verdict
 
 MOST_COUNTS = 4  # lines about one service's replicas, however many it has
 MOST_ERRORS = 3  # per service
 PULL_SECONDS = 3.0  # a task whose node has the image leaves the state `preparing` sooner
-SLOW_STEP_SECONDS = 3.0
+ROUTER = "traefik.http.routers."
 
 
 @dataclass
@@ -27,6 +28,7 @@ class _Printed:
     errors: list[str] = field(default_factory=list)
     pulling: set[str] = field(default_factory=set)
     rolls_back: bool = False
+    live: bool = False
     final: bool = False
 
 
@@ -37,12 +39,28 @@ class Rollout:
     stack: str
     _services: dict[str, _Printed] = field(default_factory=dict)
     _preparing: dict[str, float] = field(default_factory=dict)  # since when, by task
+    _is_live: bool = False
 
     def report(self, results: Mapping[str, Result], snapshot: Snapshot) -> None:
         """Send the new events and the status to the controller."""
         for line in self.events(results, snapshot):
             progress.event(line)
+        if self.has_gone_live(snapshot):
+            progress.event(self.stack, progress.LIVE)
         progress.status(self.status(results))
+
+    def has_gone_live(self, snapshot: Snapshot) -> bool:
+        """Return True once: when new tasks run for all updated services that clients reach."""
+        specs = [service["Spec"] for service in snapshot.services]
+        public = {spec["Name"] for spec in specs if _has_clients(spec)}
+        updated = [known for name, known in self._services.items() if self._full(name) in public]
+        if self._is_live or not updated:
+            return False
+        self._is_live = all(known.live for known in updated)
+        return self._is_live
+
+    def _full(self, name: str) -> str:
+        return f"{self.stack}_{name}"
 
     def events(self, results: Mapping[str, Result], snapshot: Snapshot) -> list[str]:
         """Return the new events. A service that has converged in the first snapshot has none."""
@@ -51,11 +69,11 @@ class Rollout:
         for name, result in results.items():
             if name not in self._services and result.final and result.converged:
                 continue
-            full, known = f"{self.stack}_{name}", self._services.setdefault(name, _Printed())
+            full, known = self._full(name), self._services.setdefault(name, _Printed())
             if nodes := sorted(self._pulling_nodes(full, snapshot) - known.pulling):
                 known.pulling.update(nodes)
-                lines.append(f"{full}: pulling the image on {', '.join(nodes)}")
-            lines += [f"{full}: {text}" for text in _new_events(known, result, full in jobs)]
+                lines.append(Detail(f"{full}: pulling the image on {', '.join(nodes)}"))
+            lines += _new_events(full, known, result, full in jobs)
         return lines
 
     def status(self, results: Mapping[str, Result]) -> str:
@@ -78,29 +96,37 @@ class Rollout:
         }
 
 
-def _new_events(known: _Printed, result: Result, job: bool) -> list[str]:
+def _has_clients(spec: Api) -> bool:
+    """Return whether a service has a route, or a port in the routing mesh."""
+    ports = (spec.get("EndpointSpec") or {}).get("Ports") or ()
+    has_route = any(name.lower().startswith(ROUTER) for name in spec.get("Labels") or ())
+    return has_route or any(port.get("PublishMode") != "host" for port in ports)
+
+
+def _new_events(name: str, known: _Printed, result: Result, job: bool) -> list[str]:
     lines: list[str] = []
     error = result.last_error
     if error and error not in known.errors and len(known.errors) < MOST_ERRORS:
         known.errors.append(error)
-        lines.append(error)
+        lines.append(f"{name}: {error}")
     if result.verdict == Verdict.ROLLED_BACK and not (known.rolls_back or result.final):
         known.rolls_back = True
-        lines.append("the update failed, and Swarm is rolling it back")
+        lines.append(f"{name}: the update failed, and Swarm is rolling it back")
     step = min(known.running + math.ceil(result.desired / MOST_COUNTS), result.desired)
     # During a rollback the tasks that count are the old ones.
     if result.verdict != Verdict.ROLLED_BACK and step <= result.running > known.running:
-        known.running = result.running
+        known.running, known.live = result.running, result.running >= result.desired
         count = f"{result.running}/{result.desired} replicas running"
         # Swarm gives a task traffic when it runs, and takes it from the task that it replaces.
         if result.running == result.desired and not (result.final or job):
-            lines.append(f"live, {count}; watching for failures")
+            lines.append(Detail(f"{name}: live, {count}; watching for failures"))
         elif result.running <= result.desired and not result.final:
-            lines.append(count)
+            lines.append(Detail(f"{name}: {count}"))
     if result.final and not known.final:
         known.final = True
         verdict = result.verdict.value.replace("_", " ")
-        lines.append(f"{verdict}, {result.running}/{result.desired} replicas")
+        line = f"{name}: {verdict}, {result.running}/{result.desired} replicas"
+        lines.append(Detail(line) if result.converged else line)
     return lines
 
 
@@ -112,50 +138,3 @@ def _phase(result: Result) -> str:
     if result.verdict == Verdict.FAILED:
         return " (tasks fail)"
     return " (monitoring)" if result.running == result.desired else ""
-
-
-# These match BuildKit's plain progress, but not a step's own output, which begins with a time. An
-# instruction's arguments are left out, because BuildKit expands build arguments in them.
-STEP = re.compile(r"#(\d+) \[(?:(\S+) )?(?:\S+ )* *(\d+/\d+)\] ([A-Z]+)\b")
-DONE = re.compile(r"#(\d+) DONE ([\d.]+)s$")
-EXPORT = re.compile(r"#\d+ (?:\[(\S+)\] )?exporting to image$")
-
-
-@dataclass
-class Build:
-    """Reads the log of `docker buildx bake`; `names` are the images' names by bake's targets."""
-
-    names: Mapping[str, str]
-    _steps: dict[str, str] = field(default_factory=dict)
-    _printed: set[str] = field(default_factory=set)
-
-    def report(self, line: str) -> None:
-        """Send what a line of the log means to the controller."""
-        event, status = self.read(line)
-        if event:
-            progress.event(event)
-        if status:
-            progress.status(status)
-
-    def read(self, line: str) -> tuple[str, str]:
-        """Return the event and the status for a line of the log. Each may be empty."""
-        if found := STEP.match(line):
-            self._steps[found[1]] = f"{self._image(found[2])}: step {found[3]} ({found[4]})"
-            return "", f"building {self._steps[found[1]]}"
-        if found := EXPORT.match(line):
-            name = self._image(found[1])
-            return self._once(name, f"{name}: built, pushing"), f"pushing {name}"
-        found = DONE.match(line)
-        if found and found[1] in self._steps and float(found[2]) >= SLOW_STEP_SECONDS:
-            return self._once(found[1], f"{self._steps[found[1]]} took {float(found[2]):.0f} s"), ""
-        return "", ""
-
-    def _image(self, target: str | None) -> str:
-        """Return a target's image name. Bake's log names no target if there is only one."""
-        return self.names.get(target or "") or ", ".join(self.names.values())
-
-    def _once(self, key: str, text: str) -> str:
-        """Return `text` only once per key, because BuildKit repeats an interrupted step's lines."""
-        new = key not in self._printed
-        self._printed.add(key)
-        return text if new else ""

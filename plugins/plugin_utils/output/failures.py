@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -97,6 +97,18 @@ class Failures:
 
     def _add(self, host: str, failure: Failure) -> None:
         self._hosts.setdefault(failure, []).append(host)
+
+
+def without_logs(lines: Sequence[str], printed: Container[str]) -> list[str]:
+    """Replace each part of a log that was printed during the rollout by a reference to it."""
+    kept: list[str] = []
+    for line in lines:
+        reference = f"{line.partition('|')[0]}| (the log is above)"
+        if line not in printed:
+            kept.append(line)
+        elif reference not in kept[-1:]:
+            kept.append(reference)
+    return kept
 
 
 def _block(heading: str, hosts: Sequence[str], lines: Sequence[str]) -> list[str]:

@@ -21,7 +21,7 @@ from ansible.plugins.callback import CallbackBase
 
 from . import printing, progress
 
-SILENT_SECONDS = 12.0
+SILENT_SECONDS, BRIEF_SILENT_SECONDS = 12.0, 30.0
 TICK_SECONDS = 0.25
 MOST_HOSTS = 8
 # The name of a role's task starts with its file, as in "swarm: Join | Join the workers".
@@ -71,7 +71,8 @@ class Heartbeat:
         if (printed := printing.last_printed()) != self._printed:
             self._printed, self.printed_at = printed, now
         running = self.running.copy()
-        if not running or now - self.printed_at < SILENT_SECONDS:
+        patience = BRIEF_SILENT_SECONDS if printing.Output.brief else SILENT_SECONDS
+        if not running or now - self.printed_at < patience:
             return
         name, since = min(running.values(), key=lambda one: one[1])
         hosts = [host for host, (task, _since) in running.items() if task == name]

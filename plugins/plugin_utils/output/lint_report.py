@@ -10,23 +10,33 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.model.detail import Detail
 from ...module_utils.model.findings import Level
 from ..runtime import ignored_folders
 from . import printing
 
+OF_THE_RELEASE = "[data-image-update]"  # the one notice that the stack file does not cause
+
 
 def publish(
-    display: Any, given: Mapping[str, Any], planned: bool, result: Mapping[str, Any]
+    display: Any,
+    given: Mapping[str, Any],
+    planned: bool,
+    result: Mapping[str, Any],
+    is_ordinary: bool = False,
 ) -> str:
     """Write the report that stack_lint's options name, and print the notices; returns why the
-    report cannot be written, or "". `planned`: the lint had only the inventory."""
+    report cannot be written, or "". `planned`: the lint had only the inventory. In a release
+    that `is_ordinary`, the notices about the stack file are details."""
     if given.get("report"):
         try:
             _write(Path(given["report"]), given["stack"], planned, result["findings"])
         except OSError as problem:
             return f"{given['report']} cannot be written: {problem.strerror}."
         printing.say(display, _headline(given, planned, result["summary"]))
-    printing.say(display, [f"Notice: {text}" for text in result["notices"]])
+    for text in result["notices"]:
+        line, is_routine = f"Notice: {text}", is_ordinary and not text.endswith(OF_THE_RELEASE)
+        printing.say(display, Detail(line) if is_routine else line)
     return ""
 
 

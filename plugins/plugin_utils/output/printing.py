@@ -20,6 +20,7 @@ from ansible import constants
 from ansible.plugins.action import ActionBase
 from ansible.plugins.action.normal import ActionModule as Normal
 
+from ...module_utils.model.detail import Detail
 from ...module_utils.model.text import as_lines, headline
 from .. import _compat
 from ..runtime.left_out import Skipping
@@ -27,12 +28,14 @@ from .advice import as_typed
 
 ONE_LINE = "The cause is in the line above."
 UNPRINTED = "unprinted"  # in a result: its `findings` are left to the callback
+DETAILS, LOGS = "details", "logs"  # for keep_lines: what was not printed, and the printed logs
 
 
 class Output:
     """Set by the callback `concise` in the main process; the tasks' processes inherit it."""
 
     concise = False
+    brief = False  # each Detail goes to result.json instead
 
 
 def _lines(text: Any, quoted: bool) -> list[str]:
@@ -43,8 +46,17 @@ def _lines(text: Any, quoted: bool) -> list[str]:
 
 def say(display: Any, text: Any, quoted: bool = False) -> dict[str, Any]:
     """Print a text or a list of texts; the result of a task that did nothing else."""
-    lines = _lines(text, quoted)
-    print_lines(display, lines)
+    parts = text if isinstance(text, (list, tuple)) else as_lines(text)
+    if isinstance(text, Detail):
+        parts = [text]
+    lines: list[str] = []
+    for part in parts:
+        part_lines = _lines([part], quoted)
+        if isinstance(part, Detail):
+            print_details(display, part_lines)
+        else:
+            print_lines(display, part_lines)
+        lines += part_lines
     return {"changed": False, "msg": headline(lines), "lines": lines}
 
 
@@ -62,8 +74,7 @@ def refuse(
     if _for_machines() or _compat.is_rescued(action._task):
         print_lines(action._display, lines)
         return result
-    with contextlib.suppress(OSError), run_file("refusals").open("a", encoding="utf-8") as file:
-        file.writelines(f"{line}\n" for line in lines)
+    keep_lines("refusals", lines)
     if Output.concise and not action._task.no_log:  # a callback gets no result under no_log
         return {**result, UNPRINTED: True}
     print_lines(action._display, lines)
@@ -79,9 +90,20 @@ def run_file(name: str) -> Path:
 
 def refused() -> list[str]:
     """The lines of this run's refusals whose results do not have them; asked again, those since."""
+    return take_lines("refusals")
+
+
+def keep_lines(name: str, lines: Sequence[str]) -> None:
+    """Add lines to a file of the run, for a callback in the main process."""
+    with contextlib.suppress(OSError), run_file(name).open("a", encoding="utf-8") as file:
+        file.writelines(f"{line}\n" for line in lines)
+
+
+def take_lines(name: str) -> list[str]:
+    """Return the lines that were kept under a name since the last call."""
     try:
-        lines = run_file("refusals").read_text(encoding="utf-8").splitlines()
-        run_file("refusals").unlink()
+        lines = run_file(name).read_text(encoding="utf-8").splitlines()
+        run_file(name).unlink()
     except OSError:
         return []
     return lines
@@ -99,6 +121,14 @@ def print_lines(display: Any, lines: Sequence[str], color: str | None = None) ->
     if lines:
         with contextlib.suppress(OSError):
             run_file("printed").touch()
+
+
+def print_details(display: Any, lines: Sequence[str], color: str | None = None) -> None:
+    """Print routine lines, or keep them for result.json if the output is brief."""
+    if Output.brief:
+        keep_lines(DETAILS, lines)
+    else:
+        print_lines(display, lines, color)
 
 
 def last_printed() -> int:

@@ -16,7 +16,6 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from functools import partial
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
@@ -25,7 +24,8 @@ from ansible.plugins.action import ActionBase
 
 from ...module_utils.engine import progress as wire
 from ...module_utils.model.addresses import HOST_INFO
-from . import printing
+from ...module_utils.model.detail import Detail
+from . import live_site, printing
 
 # A callback imports this file when the run begins, and the tasks' processes inherit the value.
 STARTED = time.monotonic()
@@ -46,7 +46,8 @@ def stamped(text: str) -> str:
 
 def event(display: Any, text: str) -> None:
     """Print one line, with the probe's counts if a probe runs."""
-    printing.say(display, stamped(f"{text}{_losses()}"), quoted=True)
+    line = stamped(f"{text}{_losses()}")
+    printing.say(display, Detail(line) if isinstance(text, Detail) else line, quoted=True)
 
 
 def set_status(host: str, text: str) -> None:
@@ -166,8 +167,11 @@ def show(
     """Print a module's message, or keep it as the host's status."""
     if kind == wire.EVENT:
         event(display, f"{prefix}{text}")
+    elif kind == wire.DETAIL:
+        event(display, Detail(f"{prefix}{text}"))
     elif kind == wire.LOG:
-        printing.say(display, mask(text, len(text) >= wire.MOST_CHARACTERS), quoted=True)
+        printed = printing.say(display, mask(text, len(text) >= wire.MOST_CHARACTERS), quoted=True)
+        printing.keep_lines(printing.LOGS, printed["lines"])
     elif kind == wire.STATUS:
         set_status(host, text)
 
@@ -197,8 +201,13 @@ def following(
         code, output, _errors = connection.exec_command(f"/bin/sh -c '{command}'", sudoable=False)
         return code, output
 
-    receive = relay or partial(show, action._display, host, prefix=prefix, mask=mask)
-    follower, environment = Follower(run, receive), task.environment
+    def receive(kind: str, text: str) -> None:
+        if kind != wire.LIVE:
+            show(action._display, host, kind, text, prefix, mask)
+        elif printing.Output.brief:  # otherwise each service has a line of its own
+            event(action._display, live_site.line(text, task_vars or {}))
+
+    follower, environment = Follower(run, relay or receive), task.environment
     added = {wire.VARIABLE: follower.pipe, **_node_names(task_vars or {})}
     task.environment = [*(environment or []), added]
     try:

@@ -87,6 +87,7 @@ class CallbackModule(CallbackBase):
         unfinished = self._open_releases.take_lines()
         printing.print_lines(self._display, unfinished)
         self._failed += unfinished
+        self._result.details = printing.take_lines(printing.DETAILS)
         document = self._result.document(
             time.time() - self._began, bool(stats.changed), self._failed, self._unreachable
         )

@@ -75,6 +75,7 @@ class Invocation:
     `access` has the options that select and open the cluster, and `stack` the STACK_VARIABLES, both
     as the user typed them. `scaled` has the services that `monsterstack scale` was given. With
     `quiet`, the run ends without Ansible's recap. With `yes`, the playbook asks no question.
+    With `verbose`, a release prints its details too.
     """
 
     access: Sequence[str] = ()
@@ -82,6 +83,7 @@ class Invocation:
     scaled: Sequence[str] = ()
     quiet: bool = False
     yes: bool = False
+    verbose: bool = False
 
     def environment(self) -> dict[str, str]:
         return {INVOCATION_VARIABLE: json.dumps(asdict(self))}

@@ -67,6 +67,21 @@ def head(stack_folder: str) -> str:
     return text(_project(stack_folder), "rev-parse", "--verify", "HEAD")
 
 
+def subject(stack_folder: str) -> str:
+    """Return the subject of the commit that a stack's files are checked out at."""
+    words = ("log", "-1", "--no-show-signature", "--encoding=UTF-8", "--format=%s")
+    return os.fsencode(text(_project(stack_folder), *words)).decode(errors="replace")
+
+
+def has_edits(stack_folder: str) -> bool | None:
+    """Return whether the checkout has changed or new files, or None if git cannot tell."""
+    words = ("--no-optional-locks", "status", "--porcelain", "--untracked-files=normal")
+    try:
+        return bool(output(_project(stack_folder), *words))
+    except GitError:
+        return None
+
+
 def relation(stack_folder: str, commit: str) -> Relation:
     """Return whether a stack's checkout has a commit, or its amended, rebased or squashed form.
 

@@ -49,6 +49,7 @@
         - name: Before | Print its result and log
           monsterstack.swarm.say:
             lines: "{{ __stack_step_result.report }}"
+            detail: "{{ __stack_step_result.verdict == 'converged' }}"
 
         - name: Before | Wait until the edge has read the new routes
           ansible.builtin.wait_for:

@@ -37,12 +37,11 @@ DEFINITION: dict[str, Any] = {
     },
 }
 WEB, CACHE = f"reg:5443/shop/web:2.0{DIGEST}", f"docker.io/library/redis:8.0{DIGEST}"
-GOOD = {"number": 2, "tag": "1.9", "when": "yesterday"}
+GOOD = {"number": 2, "tag": "1.9", "when": "yesterday", "verdict": "converged"}
 RUNNING: dict[str, Any] = {
     "current": {"number": 3, "tag": "2.0", "images": {"web": WEB, "cache": CACHE}},
     "previous": GOOD,
-    "releases": [{"number": 3, "tag": "2.0"}, GOOD, {"number": 1, "tag": "1.0"}],
-    "history": ["3: 2.0", "2: 1.9", "1: 1.0"],
+    "releases": [{**GOOD, "number": 3, "tag": "2.0"}, GOOD, {**GOOD, "number": 1, "tag": "1.0"}],
 }
 
 
@@ -87,7 +86,11 @@ def test_the_tag_comes_from_the_request_the_history_or_the_definition(
 
 
 NOWHERE: dict[str, tuple[dict[str, Any], Any, str]] = {
-    "no such number": (RUNNING, 7, "has no release 7. Recorded releases: 3: 2.0; 2: 1.9; 1: 1.0."),
+    "no such number": (
+        RUNNING,
+        7,
+        "has no release 7. Recorded releases: 3 (2.0, converged), 2 (1.9,",
+    ),
     "none before it": ({**RUNNING, "previous": None}, None, "no earlier good release that"),
     "nothing is recorded": ({}, "1", "has no release 1. Recorded releases: none."),
 }

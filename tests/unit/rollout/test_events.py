@@ -4,10 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.events import (
-    Build,
-    Rollout,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.build_events import Build
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.events import Rollout
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.verdict import (
     Snapshot,
     Watch,

@@ -1,0 +1,11 @@
+---
+minor_changes:
+  - >-
+    An ordinary ``deploy`` or ``rollback`` prints about ten lines: what changes, when the site is live, warnings and the
+    result. ``-v`` and a dry run print the rest, and ``result.json`` has it under ``details``. A script that read Ansible's
+    recap should read ``changed`` in ``result.json``.
+  - >-
+    ``releases`` shows each release's commit and its subject, whether the checkout had uncommitted edits, and the names of
+    the changed variables and secrets.
+bugfixes:
+  - A failed release prints a crashed task's log once, and lists the services that were rolled back once.

@@ -1,0 +1,47 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Format the recorded releases of a stack for people."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ..model.references import parse_reference
+from .history import short_image
+from .source import Source
+from .stored import Record, current_record
+
+
+def lines(records: Sequence[Record]) -> list[str]:
+    """Format the recorded releases for display, newest first."""
+    current = current_record(records)
+    listed: list[str] = []
+    for record, before in zip(records, [*records[1:], {}]):
+        mark = "*" if record is current else " "
+        listed.append(
+            f"{mark} {record['number']}: {record['tag']}, {record['verdict']}, {record['when']} by "
+            f"{record['who'] or 'unknown'}: {'; '.join(_contents(record, before))}"
+        )
+    return listed
+
+
+def _contents(record: Record, before: Record) -> list[str]:
+    """Return what tells a release from the one `before` it, without any value."""
+    source, images = Source.of(record), record["images"]
+    if source.commit:
+        images = _updated_images(record, before)
+    versions = [f"{name} {short_image(image).partition(':')[2]}" for name, image in images.items()]
+    parts = [str(source)] if source.commit else []
+    if record.get("variables"):
+        parts.append(f"changed {', '.join(record['variables'])}")
+    return [*parts, ", ".join(versions)] if versions else parts
+
+
+def _updated_images(record: Record, before: Record) -> dict[str, str]:
+    """Return the images that differ from those `before`, unless the release's new tag says so."""
+    new_tag = record["tag"] if record["tag"] != before.get("tag") else None
+    return {
+        name: image
+        for name, image in record["images"].items()
+        if before and image != before["images"].get(name) and parse_reference(image).tag != new_tag
+    }

@@ -1,0 +1,54 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The commit and the changed variables that a release's record gets from the controller."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ...module_utils.images.resolution import changed_sources
+from ...module_utils.model.addresses import HOST_INFO
+from ...module_utils.model.codec import encode
+from ...module_utils.records.source import Source
+from ...module_utils.release import changes
+from ...module_utils.release.comparison import Comparison
+from ...module_utils.release.config import StackConfig
+from ..runtime import git
+
+SUBJECT_LENGTH = 100
+
+
+def record_options(
+    config: StackConfig, comparison: Comparison, variables: Mapping[str, Any]
+) -> dict[str, Any]:
+    """Return `commit`, `source` and `variables` for history.make_record, where they are known."""
+    options: dict[str, Any] = {}
+    if names := changes.changed_variables(comparison.plan):
+        options["variables"] = names
+    inputs = variables.get("preflight_inputs", {}).get("stacks", {}).get(config.name)
+    if not inputs or config.values_only or not (source := checked_out(inputs["folder"])):
+        return options
+    options["commit"] = source.commit
+    if not (config.recorded or _keeps_older_builds(config, inputs, variables["hostvars"])):
+        options["source"] = encode(source)
+    return options
+
+
+def checked_out(stack_folder: str) -> Source | None:
+    """Return the state of a stack's checkout, or None without a repository."""
+    if not (commit := git.head(stack_folder)):
+        return None
+    subject = " ".join(git.subject(stack_folder).split())
+    return Source(commit, subject[:SUBJECT_LENGTH], git.has_edits(stack_folder))
+
+
+def _keeps_older_builds(
+    config: StackConfig, inputs: Mapping[str, Any], hostvars: Mapping[str, Any]
+) -> bool:
+    """Return whether an image lacks the checkout's sources, as after site.yml or scale.yml."""
+    facts = [host.get(HOST_INFO) or {} for host in hostvars.values()]
+    seeds = [host["sources"] for host in facts if "sources" in host]
+    folder = f"{inputs['folder']}/../.."
+    stale = changed_sources(inputs["build"], config.images, seeds, folder, inputs["build_args"])
+    return bool(stale)
