@@ -99,7 +99,7 @@ class RunResult:
         if module == "_container_save":
             for item in answer.get("results", [answer]):
                 self.saved_copies += map(dict, item.get("saved_copies", ()))
-        if module == "_release_plan" and "work" in answer:
+        if module in ("_release_begin", "_release_plan") and "work" in answer:
             plan = answer["work"]
             self._places.pop(plan["stack"], None)
             if plan["deploys"]:

@@ -39,13 +39,13 @@ class OpenReleases:
     _by_host: dict[str, _Release] = field(default_factory=dict)
 
     def note_start(self, host: str, module: str) -> None:
-        if module == "docker_stack" and host in self._by_host:
+        if module in ("docker_stack", "_release_act") and host in self._by_host:
             self._by_host[host].has_begun = True
 
     def note_result(
         self, host: str, module: str, args: Mapping[str, Any], result: Mapping[str, Any]
     ) -> None:
-        if module == "_release_plan" and result.get("work", {}).get("deploys"):
+        if module in ("_release_begin", "_release_plan") and result.get("work", {}).get("deploys"):
             restores = result["request"]["config"]["recorded"]
             self._by_host[host] = _Release(decode(ReleasePlan, result["work"]), restores)
         elif module == "_release_finish" and "outcome" in result and host in self._by_host:
