@@ -31,7 +31,7 @@ from ..plugin_utils.output import printing
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.runtime import ignored_folders
 from ..plugin_utils.runtime.controller_action import ControllerAction
-from ..plugin_utils.stackfile.secret_values import htpasswd, secret_names
+from ..plugin_utils.stackfile.secret_values import htpasswd, registry_htpasswd, secret_names
 
 REGISTRY_DEFAULTS = Path(__file__).resolve().parents[2] / "roles/registry/defaults/main.yml"
 
@@ -105,11 +105,11 @@ class ActionModule(ControllerAction):
         if cluster and args["ending"]:
             # Other missing secrets are removed with the stack, and can be regenerated later.
             plan.warnings = []
-            names = self._names(plan, here, wanted, task_vars)
+            names = self._names(plan, here, wanted, use, task_vars)
             last = credentials.last_copies(cluster, names, use, here, plan.given, wanted)
             plan.errors = [credentials.refuse_ending(last, here, wanted.stack)] if last else []
         elif cluster and not plan.errors:
-            names = self._names(plan, here, wanted, task_vars)
+            names = self._names(plan, here, wanted, use, task_vars)
             credentials.compare(plan, names, use, here, wanted)
             self._check_derived(plan, here, wanted, task_vars)
         if cluster and folder.is_dir() and not (plan.errors or check_mode or here.recorded):
@@ -144,6 +144,7 @@ class ActionModule(ControllerAction):
         plan: credentials.Plan,
         here: Here,
         wanted: Wanted,
+        use: InUse,
         task_vars: Mapping[str, Any],
     ) -> dict[str, dict[str, list[str]]]:
         """Return the local secrets' full names, creating nothing; none without secret_key."""
@@ -160,12 +161,14 @@ class ActionModule(ControllerAction):
                 if short in there and short in wanted.secrets
             }
         }
-        if registry := self._of_registry(context.values, Path(here.folder), key):
+        if registry := self._of_registry(context.values, Path(here.folder), key, use):
             found = secret_names(registry, REGISTRY, key)
             names[REGISTRY] = {short: [full] for short, full in found.items()}
         return names
 
-    def _of_registry(self, values: Mapping[str, Any], folder: Path, key: str) -> dict[str, str]:
+    def _of_registry(
+        self, values: Mapping[str, Any], folder: Path, key: str, use: InUse
+    ) -> dict[str, str]:
         """Return the registry secrets that this controller has, as the role builds them."""
 
         def given(variable: str, file: str) -> str:
@@ -178,7 +181,10 @@ class ActionModule(ControllerAction):
             # The play has not called the role, so its defaults are not among the variables.
             defaults = self._loader.load_from_file(str(REGISTRY_DEFAULTS), cache="none")
             user, host = (values.get(n, defaults[n]) for n in ("registry_user", "registry_host"))
-            found[LOGIN] = htpasswd(user, password, f"{key}{host}")
+            found[LOGIN] = registry_htpasswd(user, password, f"{key}{host}")
+            if not credentials.matches({REGISTRY: {LOGIN: found[LOGIN]}}, key, use):
+                # Version 1 hashed every password at the higher cost. site.yml replaces that line.
+                found[LOGIN] = htpasswd(user, password, f"{key}{host}")
         return found
 
     def _check_derived(

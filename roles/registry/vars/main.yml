@@ -16,7 +16,7 @@ __registry_key_pem: "{{ registry_key | trim or lookup('ansible.builtin.file', __
 __registry_secrets:
   certificate: "{{ __registry_certificate_pem ~ '\n' }}"
   key: "{{ __registry_key_pem ~ '\n' }}"
-  htpasswd: "{{ registry_user | monsterstack.swarm.htpasswd(registry_password, seed=registry_secret_key ~ registry_host) }}"
+  htpasswd: "{{ registry_user | monsterstack.swarm._registry_htpasswd(registry_password, seed=registry_secret_key ~ registry_host) }}"
 # Those at the registries of others.
 __registry_others: "{{ (registry_logins | monsterstack.swarm._registry_logins).logins }}"
 __registry_addresses: "{{ [__registry_address] + __registry_others | map(attribute='address') | list }}"

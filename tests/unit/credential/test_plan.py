@@ -405,6 +405,19 @@ def test_an_outdated_registry_password_is_rejected(controller: Controller) -> No
     assert controller.run(given={"registry_password": "another"}).returncode == 0
 
 
+@pytest.mark.parametrize("cost", [10, 4], ids=["made by version 1", "current"])
+def test_a_generated_registry_password_is_accepted_at_either_cost(
+    controller: Controller, cost: int
+) -> None:
+    password = "q7LkV2xBn9RtM4cZe8WdH3sYa6PfJ1uG"
+    line = htpasswd("swarm", password, KEY + "registry.swarm.internal", cost)
+    secrets = [objects.full_name("registry", "htpasswd", KEY, line)]
+    controller.put(registry_password=password)
+    stacks = {**STACKS, "registry": {"services": {"registry": {"secrets": secrets}}}}
+    done = controller.run(stacks=stacks)
+    assert done.returncode == 0, done.stdout
+
+
 # The edge of a cluster whose certificates come from its own CA, and secrets that it uses with ACME.
 EDGE = {
     **STACKS,
