@@ -10,13 +10,16 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from unittest.mock import patch
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands, image_store
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import interruption, supply
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images.lookup import Registries
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.publishing import Publisher
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.pushing import Pusher
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images.supply_order import (
     Order,
     Outcome,
+    Pending,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.images.build_sources import (
     Memory,
@@ -63,6 +66,7 @@ class Builder:
         self.asked, self.baked, self.sent = [], [], []
         self.image_ids, self.has_metadata = set(), True
         self.pushes, self.push_error = [], ""
+        self.is_containerd, self.nodes, self.pulls = True, 1, []
         self.failure_log = "ERROR: failed to solve"
         self.exit_code, self.while_building, self.is_gone = 0, lambda: None, False
 
@@ -73,19 +77,42 @@ class Builder:
             raise EngineError(500, found)
         return json.dumps({"Descriptor": {"digest": found}})
 
+    def get(self, path):
+        status = [image_store.CONTAINERD_DRIVER] if self.is_containerd else []
+        return {"/info": {"DriverStatus": status}, "/nodes": [{}] * self.nodes}[path]
+
+    def _id_of(self, name):
+        """Resolve a name. A digest counts only in a repository where the image has a name."""
+        repository, _at, digest = name.partition("@")
+        names = [tag for tag in self.local if self.local[tag] == digest]
+        if any(tag.startswith((f"{repository}:", f"{repository}@")) for tag in names):
+            return digest
+        return name if name in self.image_ids else self.local.get(name)
+
     def find(self, path):
         name = path.removeprefix("/images/").removesuffix("/json")
+        if "@" in name:
+            return self._id_of(name) and {"Id": self._id_of(name)}
         if name in self.image_ids:
             return {"Id": name, "RepoTags": [tag for tag in self.local if self.local[tag] == name]}
         return {"Id": self.local[name], "RepoTags": [name]} if name in self.local else None
 
     def delete(self, path):
-        self.image_ids.remove(path.removeprefix("/images/"))
+        name = path.removeprefix("/images/")
+        image = self.local.pop(name, name)
+        if image not in self.local.values():
+            self.image_ids.remove(image)
 
     def post(self, path, _body, repo, tag):
-        self.local[f"{repo}:{tag}"] = path.split("/")[2]
+        if not (image := self._id_of(path.removeprefix("/images/").removesuffix("/tag"))):
+            raise EngineError(404, "No such image")
+        self.local[f"{repo}:{tag}"] = image
 
     def stream(self, path, query, _seconds, _method, **headers):
+        if name := query.get("fromImage"):
+            self.pulls.append(name)
+            self.local[name] = name.partition("@")[2]
+            return []
         name = f"{path.removeprefix('/images/').removesuffix('/push')}:{query['tag']}"
         self.pushes.append((name, json.loads(urlsafe_b64decode(headers["X-Registry-Auth"]))))
         self.registry |= {} if self.push_error else {name: self.local[name]}
@@ -107,28 +134,23 @@ class Builder:
         Path(folder, "metadata.json").write_text(json.dumps(metadata))
         return 0, "built"
 
-    def _docker(self, words):
-        _docker, verb, name, *more = words
-        digest = name.partition("@")[2] or self.local.get(name)
-        if not digest:
-            return 1, "", f"No such image: {name}"
-        if verb == "tag":
-            self.local[more[0]] = digest
-        elif verb == "push":
-            self.registry[name] = digest
-        return 0, "", ""
+    def _registries(self, logins=()):
+        registries = Registries(None, self, logins)
+        registries._config = self.config
+        return registries
+
+    def publisher(self, pending):
+        images = [Pending.from_json(entry) for entry in pending]
+        return Publisher(Pusher(self._registries(), {}), images)
 
     def call(self, order, archive):
         """Carry out one call, whose order and outcome pass through JSON."""
         order = Order.from_json(json.loads(json.dumps(asdict(order), default=str)))
         self.sent.append(archive.tell() if any(t.base for t in order.transfers.values()) else 0)
         archive.seek(0)
-        registries = Registries(None, self, order.logins)
-        registries._config = self.config
+        registries = self._registries(order.logins)
         with (
             patch.object(commands, "follow", self._bake),
-            patch.object(commands, "run", self._docker),
-            patch.object(supply, "is_controller_gone", lambda: self.is_gone),
             patch.object(interruption, "is_controller_gone", lambda: self.is_gone),
             patch(f"{Registries.__module__}.list_tags", lambda *_args: None),
         ):

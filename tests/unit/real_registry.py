@@ -63,10 +63,14 @@ def unpack(folder: Path) -> Path:
 
 @dataclass
 class Accounts:
-    """Who may do what: {user: (password, actions)}; `asked` are the scopes that were asked for."""
+    """Who may do what: {user: (password, actions)}; `asked` are the scopes that were asked for.
+
+    With the lines of an `htpasswd` file, the registry takes passwords, as the cluster's does.
+    """
 
     users: dict[str, tuple[str, set[str]]]
     asked: list[tuple[str, str]] = field(default_factory=list)
+    htpasswd: str = ""
 
 
 class Keys:
@@ -202,6 +206,9 @@ def registry(
                 }
             },
         }
+        if accounts.htpasswd:
+            (folder / "htpasswd").write_text(accounts.htpasswd)
+            config["auth"] = {"htpasswd": {"realm": SERVICE, "path": str(folder / "htpasswd")}}
         (folder / "registry.json").write_text(json.dumps(config))  # JSON is YAML too
         log = folder / "registry.log"
         stack.enter_context(

@@ -18,7 +18,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import IO, Any
 
-from ..engine import commands, private_files, progress
+from ..engine import private_files, progress
 from ..model.api import Api
 from . import archive as image_archive
 from . import interruption
@@ -40,21 +40,12 @@ NO_MEMORY = (
 )
 
 
-def release_tags(builds: Sequence[Api]) -> dict[str, str]:
-    """Return {name with the release's tag: name that bake pushes} for identified builds.
+def source_tags(builds: Sequence[Api]) -> list[str]:
+    """Return the names that bake gives the images.
 
     Bake does not push the release's tag itself. It was observed to continue after Ctrl-C and move a
     later run's tag, and to tag one image although another failed.
     """
-    return {
-        f"{image['name']}:{image['tag']}": build["bake"]["target"]["tags"][0]
-        for build in builds
-        if "source_hash" in (image := build.get("image", {}))
-    }
-
-
-def source_tags(builds: Sequence[Api]) -> list[str]:
-    """Return the names that bake gives the images."""
     return [build["bake"]["target"]["tags"][0] for build in builds]
 
 
@@ -213,15 +204,3 @@ def _note(built: BuiltImages, builds: Sequence[Api], file: Path, targets: Collec
     metadata = json.loads(file.read_bytes()) if file.is_file() else {}
     own = [one for one in builds if one["bake"]["name"] in targets]
     return all(built.note(one, metadata.get(one["bake"]["name"], {})) for one in own)
-
-
-def push_tag(name: str, built: str, is_pushed: bool = False) -> None:
-    """Give a built image a further name in the engine and the registry. Raises BuildError."""
-    steps = [] if is_pushed else [["push", name]]
-    # A builder in a container leaves no copy in the engine.
-    if commands.run(["docker", "tag", built, name])[0]:
-        steps = [["pull", built], ["tag", built, name], *steps]
-    for step in steps:
-        code, _out, log = commands.run(["docker", *step])
-        if code:
-            raise BuildError(f"the image is built, but cannot be pushed as {name}.", log)

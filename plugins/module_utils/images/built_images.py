@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Remember the images that a builder has just built, so that it does not build them again.
 
-An image is built without a name, and gets one when a release pushes it. That release may be the
-run that started the build early, or that of another stack with the same build. Each build has a
-file with its image's ID. A call locks that file while it builds and pushes.
+An image has at most its source tag until a release publishes it. That release may be the run that
+started the build early, or that of another stack with the same build. Each build has a file with
+its image's ID. A call locks that file while it builds.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from typing import IO
 from ..engine import progress
 from ..engine.client import Engine, EngineError
 from ..model.api import Api
-from . import interruption
+from . import interruption, removal
 from .supply_order import Attachment
 
 FOLDER = "monsterstack-built"  # in images_build_dir
@@ -68,6 +68,7 @@ class BuiltImages:
                     progress.status("waiting for another build of the same image")
                     interruption.check()
                     time.sleep(interruption.PAUSE_SECONDS)
+                path.touch()  # its image must stay until the release has published it
             self._remove_old()
             yield
 
@@ -97,8 +98,14 @@ class BuiltImages:
                 if path.stat().st_mtime < time.time() - KEEP_SECONDS and _try_lock(file):
                     path.unlink()
                     image = (known := file.read()) and self.engine.find(f"/images/{known}/json")
-                    if image and not (image.get("RepoTags") or image.get("RepoDigests")):
-                        self.engine.delete(f"/images/{known}")
+                    if image and _is_unreleased(image):
+                        removal.remove(self.engine, image.get("RepoTags") or [known])
+
+
+def _is_unreleased(image: Api) -> bool:
+    if tags := image.get("RepoTags"):
+        return all(":src-" in name for name in tags)
+    return not image.get("RepoDigests")
 
 
 def _try_lock(file: IO[str]) -> bool:

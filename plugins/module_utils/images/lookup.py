@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import cached_property, partial
 from http.client import HTTPException
@@ -19,11 +19,12 @@ from ..engine.client import Engine, EngineError
 from ..model import references
 from ..model.api import Api
 from .docker_config import ask_helper, read_config
+from .registry_api import OCI_MANIFEST, RegistryApi
 
 # CERTIFICATES is the folder in which the engine keeps the registries' CAs.
 TIMEOUT = 30  # seconds that a registry may take
 CERTIFICATES = Path("/etc/docker/certs.d")
-OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json"
+MISSING: tuple[dict[str, Any], str | None, str | None] = ({}, "not_found", "manifest unknown")
 
 
 def list_tags(
@@ -99,7 +100,11 @@ def local_platforms(engine: Engine, name: str, answer: Api) -> list[str]:
     """
     if answer.get("Descriptor", {}).get("mediaType") != OCI_MANIFEST:
         return []
-    image = engine.find(f"/images/{name}@{digest_of(answer)}/json") or {}
+    return platforms_in(engine.find(f"/images/{name}@{digest_of(answer)}/json") or {})
+
+
+def platforms_in(image: Api) -> list[str]:
+    """Return the platform of an image that the engine has inspected."""
     platform = {"os": image.get("Os"), "architecture": image.get("Architecture")}
     return platforms_of({"Platforms": [platform]})
 
@@ -123,6 +128,7 @@ class Registries:
         self._logins: dict[str, dict[str, str] | None] = {
             login["address"]: for_engine(login) for login in logins
         }
+        self._apis: dict[str, RegistryApi] = {}
 
     @cached_property
     def _config(self) -> dict[str, Any]:
@@ -135,21 +141,39 @@ class Registries:
         """Return whether Docker's commands on this host use that login."""
         return self.stored(login["address"]) == for_engine(login)
 
-    def look_up(self, images: Sequence[Api], lists_tags: bool = False) -> list[dict[str, Any]]:
-        """Return image_info's results for {name, tag}. Raises EngineError and ValueError."""
+    def login_at(self, name: str) -> dict[str, str] | None:
+        """Return the login with which an image is looked up and pulled."""
+        if (registry := references.registry_of(name)) not in self._logins:
+            self._logins[registry] = self.stored(registry)
+        return self._logins[registry]
+
+    def api(self, name: str, login: Mapping[str, str] | None = None) -> RegistryApi:
+        """Return the connection to an image's registry, by default with `login_at`."""
+        registry, login = references.registry_of(name), login or self.login_at(name)
+        if (key := json.dumps([registry, login], sort_keys=True)) not in self._apis:
+            self._apis[key] = RegistryApi(registry, CERTIFICATES / registry / "ca.crt", login)
+        return self._apis[key]
+
+    def look_up(
+        self, images: Sequence[Api], lists_tags: bool = False, new: Collection[str] = ()
+    ) -> list[dict[str, Any]]:
+        """Return image_info's results for {name, tag}. Raises EngineError and ValueError.
+
+        The tags of the names in `new` are probably missing, which one request can confirm.
+        """
         for image in images:
             if not references.TAG_PATTERN.fullmatch(image["tag"]):
                 raise ValueError(f"{image['tag']!r} of {image['name']} cannot be an image tag.")
-            if (registry := references.registry_of(image["name"])) not in self._logins:
-                self._logins[registry] = self.stored(registry)
+            self.api(image["name"])  # the threads share it and its login
         with ThreadPoolExecutor(max_workers=8) as pool:
-            return list(pool.map(partial(self._look_up, lists_tags), images))
+            return list(pool.map(partial(self._look_up, lists_tags, new), images))
 
-    def _look_up(self, lists_tags: bool, image: Api) -> dict[str, Any]:
+    def _look_up(self, lists_tags: bool, new: Collection[str], image: Api) -> dict[str, Any]:
         name, tag, source = image["name"], image["tag"], image.get("source_hash")
-        login = self._logins[references.registry_of(name)]
+        login, wanted = self.login_at(name), image.get("digest") or tag
         header = references.login_header(login)
-        answer, error, message = ask(self.engine, name, image.get("digest") or tag, header)
+        is_missing = name in new and self.api(name).digest(name, wanted) == ""
+        answer, error, message = MISSING if is_missing else ask(self.engine, name, wanted, header)
         digest, source_digest = digest_of(answer), None
         if source and error in (None, "not_found"):
             source_digest = digest_of(ask(self.engine, name, f"src-{source}", header)[0])

@@ -4,29 +4,19 @@
 
 from __future__ import annotations
 
-import base64
-import http.client
 import json
-import ssl
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import closing, suppress
 from dataclasses import dataclass, field
 
 from ..engine import progress
 from ..engine.client import EngineError
 from ..model.api import Api
 from ..model.references import login_header, login_key, parse_reference, registry_of
-from . import bake, interruption, lookup
+from . import interruption, lookup
 from .lookup import Registries
-from .supply_order import BuildError
+from .supply_order import BuildError, Pending
 
 PUSH_SECONDS = 86400
-MANIFEST_TYPES = (
-    "application/vnd.docker.distribution.manifest.v2+json",
-    "application/vnd.docker.distribution.manifest.list.v2+json",
-    lookup.OCI_MANIFEST,
-    "application/vnd.oci.image.index.v1+json",
-)
 
 
 @dataclass
@@ -54,60 +44,76 @@ class Pusher:
 
     registries: Registries
     login: Mapping[str, str] = field(repr=False)
+    is_interruptible: bool = True  # a push ends when the controller has gone
 
     def push(self, image: str, reference: str) -> None:
-        """Name the image with this ID and push it. Raises BuildError."""
-        engine, (name, tag, _digest) = self.registries.engine, parse_reference(reference)
-        upload, problem = Upload(name.rpartition("/")[2]), f"cannot be pushed as {reference}."
+        """Name the image with this ID or name, and push it. Raises BuildError."""
+        name, tag, _digest = parse_reference(reference)
+        upload = Upload(name.rpartition("/")[2])
+        try:
+            self.registries.engine.post(f"/images/{image}/tag", None, repo=name, tag=tag)
+            for message in self._transfer(f"/images/{name}/push", {"tag": tag}, name):
+                progress.status(upload.read(message))
+        except (EngineError, TimeoutError) as error:
+            problem = f"the image is built, but cannot be pushed as {reference}."
+            raise BuildError(problem, str(error)) from error
+
+    def copy(self, source: str, digest: str, name: str, tag: str) -> bool:
+        """Copy an image within its registry. Return False if only a push can do that."""
+        return self.registries.api(name, self._login_at(name)).copy(source, digest, name, tag)
+
+    def push_tag(self, image: Pending) -> None:
+        """Give a stored image the release's tag. Raises BuildError."""
+        if not self.copy(image.name, image.digest, image.name, image.tag):
+            self.push(self._fetch(image), f"{image.name}:{image.tag}")
+
+    def name(self, image: Pending, with_release_tag: bool = True) -> None:
+        """Let this host's engine know an image by its digest and tags. Raises BuildError."""
+        reference, tags = image.image_id, [image.source_tag]
+        if image.is_stored:
+            reference = self._fetch(image)
+        if with_release_tag:
+            tags.append(image.tag)
+        try:
+            for tag in tags:
+                self.registries.engine.post(
+                    f"/images/{reference}/tag", None, repo=image.name, tag=tag
+                )
+        except EngineError as error:
+            problem = f"the built image of {image.name} cannot be named. Run this again."
+            raise BuildError(problem, str(error)) from error
+
+    def _fetch(self, image: Pending) -> str:
+        """Return a stored image's name in the engine, after a pull if the engine lacks that name.
+
+        A builder in a container leaves no image in the engine. And overlay2 knows a digest only in
+        the repositories that it has itself pushed to or pulled from.
+        """
+        reference = f"{image.name}@{image.digest}"
+        try:
+            if not self.registries.engine.find(f"/images/{reference}/json"):
+                list(self._transfer("/images/create", {"fromImage": reference}, image.name))
+        except (EngineError, TimeoutError) as error:
+            raise BuildError(f"{reference} is pushed, but cannot be pulled.", str(error)) from error
+        return reference
+
+    def _transfer(self, path: str, query: dict[str, str], name: str) -> Iterator[Api]:
+        """Yield the messages of a push or pull. Raises BuildError, EngineError and TimeoutError."""
         # Some engines reject a push without this header.
         header = login_header(self._login_at(name) or {"serveraddress": registry_of(name)})
-        try:
-            engine.post(f"/images/{image}/tag", None, repo=name, tag=tag)
-            pieces = engine.stream(
-                f"/images/{name}/push", {"tag": tag}, PUSH_SECONDS, "POST", **header
-            )
-            for message in _messages(pieces):
-                if error := message.get("error") or message.get("errorDetail", {}).get("message"):
-                    raise BuildError(f"the image is built, but {problem}", error)
-                progress.status(upload.read(message))
+        pieces = self.registries.engine.stream(path, query, PUSH_SECONDS, "POST", **header)
+        for message in _messages(pieces):
+            if error := message.get("error") or message.get("errorDetail", {}).get("message"):
+                raise EngineError(500, error)
+            if self.is_interruptible:
                 interruption.check()
-        except (EngineError, TimeoutError) as error:
-            raise BuildError(f"the image is built, but {problem}", str(error)) from error
-
-    def push_tag(self, name: str, built: str) -> None:
-        """Give a pushed image a further name in its repository. Raises BuildError."""
-        bake.push_tag(name, built, self._copy_manifest(name, built))
+            yield message
 
     def _login_at(self, name: str) -> Mapping[str, str] | None:
         registry = registry_of(name)
         if self.login and login_key(self.login["address"]) == login_key(registry):
             return lookup.for_engine(self.login)
         return self.registries.stored(registry)
-
-    def _copy_manifest(self, name: str, built: str) -> bool:
-        """Tag with two requests, where the registry has its own CA and takes a password.
-
-        `docker push` asks for every layer again, and the cluster's registry computes a bcrypt hash
-        for each request.
-        """
-        registry, source = registry_of(name), parse_reference(built)
-        authority = lookup.CERTIFICATES / registry / "ca.crt"
-        login = self._login_at(name) if authority.is_file() else None
-        if not login or "password" not in login:
-            return False
-        basic = base64.b64encode(f"{login['username']}:{login['password']}".encode()).decode()
-        headers = {"Authorization": f"Basic {basic}", "Accept": ", ".join(MANIFEST_TYPES)}
-        path = f"/v2/{source.name.removeprefix(f'{registry}/')}/manifests/"
-        with suppress(OSError, http.client.HTTPException):
-            trust = ssl.create_default_context(cafile=authority)
-            with closing(http.client.HTTPSConnection(registry, timeout=10, context=trust)) as link:
-                link.request("GET", path + (source.digest or source.tag), headers=headers)
-                found = link.getresponse()
-                if found.status == 200:
-                    headers["Content-Type"] = found.getheader("Content-Type", "")
-                    link.request("PUT", path + parse_reference(name).tag, found.read(), headers)
-                    return link.getresponse().status == 201
-        return False
 
 
 def _messages(pieces: Iterable[bytes]) -> Iterator[Api]:

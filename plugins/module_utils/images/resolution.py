@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ..model.nodes import label_text
-from ..model.references import BASES, SOURCES, familiar, parse_reference, registry_of
+from ..model.references import BASES, SOURCES, familiar, is_absent, parse_reference, registry_of
 from ..model.registries import image_in
 from . import base_images, build_options, context_secrets, dockerfile
 from .context_copy import Hashes
@@ -277,7 +277,7 @@ def _bake_target(build: Mapping[str, Any], context: str, pull: bool) -> dict[str
         "context": context,
         "args": {name: _literal(value) for name, value in build["args"].items()},
         "labels": {name: _literal(value) for name, value in labels.items()},
-        "tags": [f"{image['name']}:{source or image['tag']}"],  # see bake.release_tags
+        "tags": [f"{image['name']}:{source or image['tag']}"],  # see bake.source_tags
         "pull": pull,  # an older copy on the builder must not take the base image's place
         **{key: build[key] for key in ("dockerfile", "target", "platforms") if build.get(key)},
         **({"dockerfile": "Dockerfile", "dockerfile-inline": _literal(inline)} if inline else {}),
@@ -367,15 +367,6 @@ def image_references(
     }
     images = {item["key"]: (item["image"]["name"], item["image"]["tag"]) for item in wanted}
     return {key: found.get(image) or ":".join(image) for key, image in images.items()} | pinned
-
-
-def is_absent(answer: Mapping[str, Any]) -> bool:
-    """Return whether a result of image_info says that nobody has pushed the image yet."""
-    kind, message = answer.get("error"), (answer.get("message") or "").lower()
-    # Docker Hub and GHCR deny access to a repository that the first push has yet to create.
-    # Artifactory responds "forbidden" for a missing image.
-    is_hidden = (kind == "unauthorized" and "denied" in message) or "forbidden" in message
-    return kind == "not_found" or is_hidden
 
 
 def refusals(

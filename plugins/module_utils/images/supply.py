@@ -1,28 +1,35 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Supply a release's images in one call: look them up, build the missing ones, and tag them."""
+"""Supply a release's images in one call: look them up, and build and publish missing ones."""
 
 from __future__ import annotations
 
 import os
 import platform
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, suppress
+from dataclasses import asdict, replace
+from functools import partial
 from pathlib import Path
 from typing import IO, Any
 
+from ansible.module_utils.basic import AnsibleModule
+
+from ..engine import image_store
 from ..engine.client import Engine, EngineError
 from ..model.api import Api
+from ..model.references import Reference, is_absent
 from . import archive as image_archive
 from . import bake, base_images, build_cache, built_images, interruption
 from .context_store import Store
-from .interruption import is_controller_gone
-from .lookup import Registries, image_of
+from .docker_config import other_login
+from .lookup import Registries, image_of, platforms_in
+from .publishing import Publisher
 from .pushing import Pusher
-from .resolution import identified_builds, is_absent
-from .supply_order import BuildError, Order, Outcome
+from .resolution import identified_builds, refusals
+from .supply_order import BuildError, Order, Outcome, Pending
 
 LEDGER = "monsterstack-cache"
 # A host does not notice at once that a controller has lost its network. After a longer call, the
@@ -57,6 +64,15 @@ def with_source_tag(build: dict[str, Any]) -> dict[str, Any]:
     return {**build, "image": image, "bake": baked, "has_unknown_base": True}
 
 
+def run(module: AnsibleModule, order: Order, archive: IO[bytes] | None) -> Outcome:
+    """Carry out an order in a module. Raises EngineError, OSError and ValueError."""
+    docker_host = module.params["docker_host"]
+    order = replace(order, folder=os.path.expanduser(os.path.expandvars(order.folder)))
+    registries = Registries(module, Engine(docker_host), order.logins)
+    pushing = partial(other_login, module, order.push_login)
+    return Supply(order, docker_host, registries, pushing).run(archive)
+
+
 class Supply:
     """Carries out an Order. Within `pushing()`, Docker's commands use the login for pushes."""
 
@@ -71,6 +87,7 @@ class Supply:
         self._registries, self._pushing = registries, pushing
         self._pusher = Pusher(registries, order.push_login)
         self._outcome = Outcome()
+        self._pending = [Pending.from_json(entry) for entry in order.tags]
         self._began, self._clock = time.time(), time.monotonic()
 
     def run(self, archive: IO[bytes] | None) -> Outcome:
@@ -80,31 +97,32 @@ class Supply:
             return Outcome(lacks_login=True)
         if order.forgets:
             return Outcome(has_forgotten=Store(Path(order.folder), order.stack, None).forget())
-        outcome.images = self._registries.look_up(order.images, order.list_tags)
+        planned = {plan["image"]["name"] for plan in order.plans}
+        outcome.images = self._registries.look_up(order.images, order.list_tags, planned)
         builds = order.builds
-        tags = {} if order.save_as else order.tags | bake.release_tags(builds)
         if plans := due_plans(outcome.images, order.plans):
-            builds, tags = self._identify(plans)
+            builds, self._pending = self._identify(plans)
         if builds and order.returns_builds:
             names = {one["image"]["name"] for one in builds}
             outcome.layers = image_archive.known_layers(self._registries.engine, names)
-            outcome.builds, outcome.untagged = builds, tags
+            outcome.builds, outcome.untagged = builds, list(map(asdict, self._pending))
             return outcome
         # The cache is trimmed while the images are pushed.
-        with ThreadPoolExecutor(max_workers=8) as pool:
+        with ThreadPoolExecutor(max_workers=1) as pool:
             try:
                 if builds:
                     self._build(builds, archive, pool)
                 if order.load_from:
                     self._load()
-                if tags and not (outcome.manifests or order.is_early):
-                    self._tag(tags, bool(builds or order.load_from), pool)
+                if self._pending and not (outcome.manifests or order.is_early):
+                    self._stage()
+                    self._publish(has_built=bool(builds or order.load_from))
             except BuildError as error:
                 outcome.failure, outcome.log = f"{platform.node()}: {error}", error.log
         return outcome
 
-    def _identify(self, plans: Sequence[Api]) -> tuple[list[dict[str, Any]], dict[str, str]]:
-        """Return the builds, and the tags. An image of the same sources only gets another tag."""
+    def _identify(self, plans: Sequence[Api]) -> tuple[list[dict[str, Any]], list[Pending]]:
+        """Return the builds, and all missing images. One of known sources only needs its tag."""
         registries, kept = self._registries, self._order.bases
         names = unpinned_bases(plans, kept)
         bases = registries.look_up([image_of(name) for name in names])
@@ -113,21 +131,17 @@ class Supply:
         is_pulled = self._order.returns_builds or all(base["exists"] for base in bases)
         local = [] if is_pulled else [registries.engine.find(f"/images/{n}/json") for n in names]
         builds = identified_builds(plans, bases, filter(None, local), kept)
-        known = [one["image"] for one in builds if "source_hash" in one["image"]]
-        sources = [{"name": one["name"], "tag": f"src-{one['source_hash']}"} for one in known]
-        again = {
-            f"{image['name']}:{image['tag']}": f"{image['name']}@{found['digest']}"
-            for image, found in zip(known, registries.look_up(sources))
-            if found["exists"]
-        }
-        fresh = [with_source_tag(one) for one in builds if _name(one["image"]) not in again]
-        return fresh, bake.release_tags(fresh) | again
+        builds = [with_source_tag(build) for build in builds]
+        pending = [_pending_of(build) for build in builds]
+        sources = [{"name": image.name, "tag": image.source_tag} for image in pending]
+        answers = registries.look_up(sources, new={image.name for image in pending})
+        return [build for build, answer in zip(builds, answers) if not answer["exists"]], pending
 
     def _build(
         self, builds: Sequence[Api], archive: IO[bytes] | None, pool: ThreadPoolExecutor
     ) -> None:
-        """Build the images that the engine lacks, and push all under their source tags."""
-        order, outcome = self._order, self._outcome
+        """Build into the engine, or else let bake push the images under their source tags."""
+        order = self._order
         # Only a stack's release leaves files on the builder.
         if order.stack and not order.builds and all(map(built_images.is_reusable, builds)):
             try:
@@ -136,7 +150,6 @@ class Supply:
                 raise BuildError(f"{order.folder} cannot be used for builds: {problem}.") from None
         elif not order.is_early:
             self._bake(builds, archive, pool)
-        outcome.pushed = not (outcome.manifests or order.is_early)
 
     def _build_once(
         self, builds: Sequence[Api], archive: IO[bytes] | None, pool: ThreadPoolExecutor
@@ -146,17 +159,8 @@ class Supply:
         with built.holding(builds):
             if missing := [one for one in builds if not built.find(one)]:
                 self._bake(missing, archive, pool, built)
-            if self._outcome.manifests or self._order.is_early:
-                return
-            interruption.check()
-            names: dict[str, list[str]] = {}
-            for one, name in zip(builds, bake.source_tags(builds)):
-                if image := built.find(one):
-                    names.setdefault(image, []).append(name)
-            # An image's first push sends its layers, so that the others only link to them.
-            for part in (slice(1), slice(1, None)):
-                due = [(image, name) for image in names for name in names[image][part]]
-                _run_all(pool, self._pusher.push, due)
+            ids = {_pending_of(build): built.find(build) for build in builds}
+        self._pending = [replace(image, image_id=ids.get(image, "")) for image in self._pending]
 
     def _bake(
         self,
@@ -192,39 +196,67 @@ class Supply:
             text = f"The build cache on {platform.node()} was not trimmed: {problem}"
             self._outcome.warnings.append(text)
 
-    def _tag(self, tags: Mapping[str, str], has_built: bool, pool: ThreadPoolExecutor) -> None:
-        """Push the release's tags, unless the run has ended or another one was faster."""
-        outcome = self._outcome
-        if has_built and time.monotonic() - self._clock > CONFIRM_AFTER_SECONDS:
-            outcome.untagged = dict(tags)
+    def _stage(self) -> None:
+        """Find the pending images' digests, and put their results into the outcome."""
+        order, engine = self._order, self._registries.engine
+        interruption.check()
+        is_local = any(image.image_id and not image.is_stored for image in self._pending)
+        # The containerd image store keeps the compressed layers, and an image's ID is its digest.
+        needs_upload = is_local and not (
+            order.defers_push and image_store.is_containerd(engine.get("/info"))
+        )
+        if needs_upload:
+            publisher = Publisher(self._pusher, [own for own in self._pending if own.image_id])
+            publisher.store()
+            others = [image for image in self._pending if not image.image_id]
+            self._pending = [*publisher.pending, *others]
+        results = [self._result_of(image) for image in self._pending]
+        if unreadable := [result for result in results if not result["exists"]]:
+            raise BuildError(" ".join(refusals(unreadable, [], platform.node())))
+        self._pending = [
+            replace(image, digest=result["digest"], is_stored=image.is_stored or not image.image_id)
+            for image, result in zip(self._pending, results)
+        ]
+        for image, result in zip(self._pending, results):
+            self._set_result(image, result)
+            if order.defers_push:  # the plan inspects it by its digest
+                self._pusher.name(image, with_release_tag=False)
+
+    def _result_of(self, image: Pending) -> dict[str, Any]:
+        if not image.image_id:
+            return self._registries.look_up([{"name": image.name, "tag": image.source_tag}])[0]
+        inspected = self._registries.engine.find(f"/images/{image.image_id}/json") or {}
+        digest = image.digest or image.image_id
+        return {"exists": True, "digest": digest, "platforms": platforms_in(inspected)}
+
+    def _set_result(self, image: Pending, result: Api) -> None:
+        """Let the outcome say what a look-up will find once the image is published."""
+        reference = str(Reference(image.name, image.tag, result["digest"]))
+        for answer in self._outcome.images:
+            if (answer["name"], answer["tag"], answer["by_digest"]) == (
+                image.name,
+                image.tag,
+                False,
+            ):
+                answer.update({key: result[key] for key in ("exists", "digest", "platforms")})
+                answer.update(ref=reference, error=None, message=None, tags=None)
+
+    def _publish(self, has_built: bool) -> None:
+        """Push the release's tags, unless a later call must, or another run was faster."""
+        order, outcome = self._order, self._outcome
+        is_long = has_built and time.monotonic() - self._clock > CONFIRM_AFTER_SECONDS
+        if order.defers_push:
+            outcome.pending = list(map(asdict, self._pending))
             return
-        if has_built:
-            self._look_again()
-        # If a registry does not respond, it may have the tag.
-        taken = {_name(one) for one in outcome.images if not is_absent(one)}
-        due = {name: built for name, built in tags.items() if name not in taken}
-        if is_controller_gone():
-            raise BuildError(interruption.MESSAGE)
-        with self._pushing():
-            _run_all(pool, self._pusher.push_tag, due.items())
+        if is_long:
+            outcome.untagged = list(map(asdict, self._pending))
+            return
+        for image in Publisher(self._pusher, self._pending).release():
+            (result,) = self._registries.look_up([{"name": image.name, "tag": image.tag}])
+            self._set_result(image, result)
         outcome.pushed = True
-        self._look_again()
-
-    def _look_again(self) -> None:
-        answers, images = self._outcome.images, self._order.images
-        missing = [number for number, answer in enumerate(answers) if not answer["exists"]]
-        for number, answer in zip(missing, self._registries.look_up([images[n] for n in missing])):
-            answers[number] = answer
 
 
-def _run_all(
-    pool: ThreadPoolExecutor, work: Callable[[str, str], None], pairs: Iterable[tuple[str, str]]
-) -> None:
-    """Do the work for all pairs at once. Raises the first error when all have ended."""
-    begun = [pool.submit(work, *pair) for pair in pairs]
-    if errors := [error for one in begun if (error := one.exception())]:
-        raise errors[0]
-
-
-def _name(image: Api) -> str:
-    return f"{image['name']}:{image['tag']}"
+def _pending_of(build: Api) -> Pending:
+    image = build["image"]
+    return Pending(image["name"], image["tag"], f"src-{image['source_hash']}")

@@ -40,18 +40,34 @@ class Attachment:
 
 
 @dataclass(frozen=True)
+class Pending:
+    """An image that the registry does not have as `name:tag` yet."""
+
+    name: str
+    tag: str
+    source_tag: str
+    digest: str = ""  # overlay2 knows it only after the upload
+    image_id: str = ""  # in this host's engine, if the image is to be uploaded from there
+    is_stored: bool = False  # the registry has it under the source tag
+
+    @classmethod
+    def from_json(cls, data: Mapping[str, Any]) -> Pending:
+        return cls(**data)
+
+
+@dataclass(frozen=True)
 class Order:
     """One call. Logins are {address, username, password}, and limits are bytes.
 
     The module looks up `images`. If each missing one has an entry in `plans`, it builds them.
-    `builds` are built in any case, and `tags` ({new name: pushed image}) are pushed.
+    `builds` are built in any case, and `tags` (an earlier call's `untagged`) are pushed.
     """
 
     folder: str
     images: list[dict[str, str]] = field(default_factory=list)
     plans: list[dict[str, Any]] = field(default_factory=list, repr=False)
     builds: list[dict[str, Any]] = field(default_factory=list, repr=False)
-    tags: dict[str, str] = field(default_factory=dict)
+    tags: list[dict[str, Any]] = field(default_factory=list)
     bases: dict[str, dict[str, str]] = field(default_factory=dict)  # the input images_bases
     list_tags: bool = False
     logins: list[dict[str, str]] = field(default_factory=list, repr=False)
@@ -69,6 +85,9 @@ class Order:
     layers: list[list[str]] = field(default_factory=list)
     load_from: str = ""
     loaded: list[str] = field(default_factory=list)
+    # The caller publishes the outcome's `pending` images (publishing.py). Until then the registry
+    # gets no release's tag, and an image only if its digest is unknown without the upload.
+    defers_push: bool = False
     is_early: bool = False  # only build, and neither name nor push the images
     forgets: bool = False  # remove the stack's contexts
 
@@ -83,14 +102,16 @@ class Order:
 
 @dataclass
 class Outcome:
-    """`images` are image_info's results for the order's images, after any push."""
+    """`images` are image_info's results for the order's images, once `pending` is published."""
 
     images: list[dict[str, Any]] = field(default_factory=list)
     lacks_login: bool = False
     # The builder's manifests, if it could not apply the changes. The next call sends the rest.
     manifests: dict[str, Manifest] = field(default_factory=dict)
     kept: list[str] = field(default_factory=list)  # the contexts that it has now, as they were sent
-    untagged: dict[str, str] = field(default_factory=dict)  # `tags` for the next call
+    # These are lists of Pending: for the next call's `tags`, and for `defers_push`.
+    untagged: list[dict[str, Any]] = field(default_factory=list)
+    pending: list[dict[str, Any]] = field(default_factory=list)
     builds: list[dict[str, Any]] = field(default_factory=list, repr=False)  # for another builder
     layers: list[list[str]] = field(default_factory=list)  # those of this host's earlier images
     is_load_failed: bool = False

@@ -164,6 +164,15 @@ def release_tags(tags: Iterable[str]) -> list[str]:
     )
 
 
+def is_absent(answer: Mapping[str, Any]) -> bool:
+    """Return whether a result of image_info says that nobody has pushed the image yet."""
+    kind, message = answer.get("error"), (answer.get("message") or "").lower()
+    # Docker Hub and GHCR deny access to a repository that the first push has yet to create.
+    # Artifactory responds "forbidden" for a missing image.
+    is_hidden = (kind == "unauthorized" and "denied" in message) or "forbidden" in message
+    return kind == "not_found" or is_hidden
+
+
 def classify(status: int, message: str) -> str:
     """Classify a failed digest request: not_found, unauthorized, rate_limited or unreachable.
 

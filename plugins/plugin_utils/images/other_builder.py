@@ -38,7 +38,7 @@ class Handover:
     """The manager's builds, the tags to push afterwards, and the layers that it has."""
 
     builds: list[dict[str, Any]]
-    tags: dict[str, str]
+    tags: list[dict[str, Any]]
     layers: list[list[str]]
 
     def write(self, path: Path) -> None:

@@ -15,6 +15,7 @@ from ansible.module_utils.common.text.formatters import human_to_bytes
 from ...module_utils.images import resolution as images
 from ...module_utils.images.supply_order import Attachment, Order
 from ...module_utils.model.api import Api
+from ...module_utils.model.references import is_absent
 from ...module_utils.stackfile.objects import content_bytes
 from .build_sources import Sources
 
@@ -123,7 +124,7 @@ class ImageRequest:
             return []
         # After a push, the login that the nodes pull with may still be unable to read an image.
         due = [] if pushed else [_image(one["image"]) for one in missing]
-        others = [one for one in answers if not (_image(one) in due and images.is_absent(one))]
+        others = [one for one in answers if not (_image(one) in due and is_absent(one))]
         with_sources = [one["image"]["name"] for one in self._with_sources if not self._buildable]
         if lines := images.refusals(others, [], host, with_sources):
             return lines

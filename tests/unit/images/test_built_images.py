@@ -29,6 +29,10 @@ def of_staging(**keys):
     return {"stack": "staging", "build": {"web": {"context": "app", "repository": "s/web", **keys}}}
 
 
+def pushed(project):
+    return [name for name, _login in project.pushes]
+
+
 def records(project):
     return list((project.folder / built_images.FOLDER).iterdir())
 
@@ -72,7 +76,7 @@ def test_an_image_that_the_engine_may_not_hold_is_left_to_bake(project, base, ke
     assert project.deploy(tag="1", build=services("web", **keys), is_early=True) == []
     assert project.baked == []
     assert project.deploy(tag="1", build=services("web", **keys)) == []
-    assert (len(project.baked), project.pushes) == (1, [])
+    assert (len(project.baked), pushed(project)) == (1, [f"{WEB}:1"])
 
 
 def test_bake_pushes_if_it_has_named_no_image_of_the_engine(project):
@@ -80,7 +84,7 @@ def test_bake_pushes_if_it_has_named_no_image_of_the_engine(project):
     assert project.deploy(tag="1", is_early=True) == []
     assert list(project.registry) == ["base:1"]
     assert project.deploy(tag="1") == []
-    assert (f"{WEB}:1" in project.registry, project.pushes) == (True, [])
+    assert (f"{WEB}:1" in project.registry, pushed(project)) == (True, [f"{WEB}:1"])
 
 
 def test_staging_gets_the_image_that_production_has_built(project):
@@ -153,7 +157,7 @@ def test_a_failed_push_is_reported_and_gives_no_tag(project):
 def test_a_push_uses_the_push_login_only_at_its_registry(project, address, user):
     project.config["auths"] = {"reg.test": {"auth": "YW5uOnB3"}}  # ann:pw
     assert project.deploy(push_login={"address": address, "username": "ci", "password": "t"}) == []
-    assert [login["username"] for _name, login in project.pushes] == [user]
+    assert {login["username"] for _name, login in project.pushes} == {user}
 
 
 def test_a_push_counts_the_bytes_of_all_layers_that_it_sends():

@@ -1,6 +1,5 @@
 """The role images with its real action and module, and with stand-ins for Docker."""
 
-import hashlib
 import json
 import os
 import platform
@@ -33,7 +32,7 @@ class Engine(BaseHTTPRequestHandler):
     def do_GET(self):
         name = unquote(self.path).partition("/distribution/")[2].removesuffix("/json")
         is_missing = name and name not in self.server.pushed.read_text().split()
-        digest = f"sha256:{hashlib.sha256(name.encode()).hexdigest()}"
+        digest = f"sha256:{'1' * 64}"
         body = {"message": "manifest unknown"} if is_missing else {"Descriptor": {"digest": digest}}
         if self.path.endswith("/images/json"):
             body = [{"Id": "old", "Created": 1, "RepoTags": ["reg.test/web:0"]}]
@@ -45,6 +44,10 @@ class Engine(BaseHTTPRequestHandler):
 
     def do_POST(self):
         """Accept a new name or a push."""
+        name, is_push, tag = unquote(self.path).partition("/images/")[2].partition("/push?tag=")
+        if is_push:
+            with self.server.pushed.open("a") as file:
+                print(f"{name}:{tag}", file=file)
         self.send_response(200)
         self.end_headers()
 
@@ -96,7 +99,8 @@ def test_a_rebuild_needs_one_module_call_and_leaks_no_secret(tmp_path, play):
     calls = re.findall(r"Using module file \S+/(\w+)\.py", done.output)
     assert calls == ["_images_supply", "_images_supply", "command", "_images_supply"]
     assert (tmp_path / "built").read_text() == "sourcetext hush sourcehush "
-    assert (tmp_path / "pushed").read_text().split() == ["reg.test/web:1", "reg.test/web:2"]
+    pushed = (tmp_path / "pushed").read_text().split()
+    assert [name for name in pushed if ":src-" not in name] == ["reg.test/web:1", "reg.test/web:2"]
     assert re.search(r"=reg.test/web:2@sha256:\w{64}=2", done.output)
     assert not re.search("hush|sourcetext", done.output)
     assert not [*tmp_path.glob("builds/**/*.secret*"), *tmp_path.glob("sent/*")]

@@ -14,6 +14,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
     context_copy,
     context_store,
+    interruption,
     supply,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.images.build_sources import Memory
@@ -42,7 +43,7 @@ class Project(Builder):
     def __init__(self, root):
         super().__init__(root / "builder")
         self.root, self.app, self.number = root, root / "app", 0
-        self.registry["base:1"] = ONE
+        self.registry["base:1"], self.defers_push = ONE, False
         self.write({"Dockerfile": "FROM base:1\n", "page": "one", "lib/a": "a", "lib/b": "b"})
 
     def write(self, files):
@@ -59,6 +60,7 @@ class Project(Builder):
         request = ImageRequest(values, lambda: secrets or {}, dry)
         try:
             order = replace(request.order(checks_logins), is_early=is_early)
+            order = replace(order, defers_push=self.defers_push)
             self.outcome = exchange(order, request.sources, Memory("m1"), self.call)
         except SupplyError as error:
             return error.result["findings"]
@@ -179,7 +181,7 @@ def test_a_module_detects_that_the_controller_has_disconnected(is_closed):
     # The child makes the pipe, because a fork in another test's thread could keep its reader open.
     code = f"""
 import os
-from {supply.__name__} import is_controller_gone
+from {interruption.__name__} import is_controller_gone
 reader, writer = os.pipe()
 os.dup2(writer, 1)
 if {is_closed}:
@@ -233,7 +235,7 @@ def test_an_image_that_the_nodes_cannot_read_is_rejected(project):
             return "denied" if name.startswith(WEB) else super().get(name, default)
 
     project.registry = Hidden(project.registry)
-    assert "or it is private" in project.deploy()[0]
+    assert "the nodes' login cannot read it" in project.deploy()[0]
     assert len(project.baked) == 1
 
 

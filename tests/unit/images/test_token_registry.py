@@ -25,7 +25,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
     removal as image_removal,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.images.supply_order import Order
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.supply_order import (
+    Order,
+    Pending,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import pipelines
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import store as records
 from ansible_collections.monsterstack.swarm.plugins.modules import (
@@ -250,7 +253,7 @@ def test_an_image_is_pushed_with_a_login_that_is_not_stored(place, other, tmp_pa
     assert done.code == 0, done.output
     order = Order(
         folder=str(tmp_path / "builds"),
-        tags={f"{other}/acme/web:2": f"{other}/acme/web@{digest}"},
+        tags=[asdict(Pending(f"{other}/acme/web", "2", "src-1", digest, is_stored=True))],
         push_login={"address": other, "username": "ci", "password": "may-push"},
     )
     key = envelope.new_key()
@@ -262,7 +265,8 @@ def test_an_image_is_pushed_with_a_login_that_is_not_stored(place, other, tmp_pa
     stored = json.loads((tmp_path / ".docker/config.json").read_text())["auths"][other]["auth"]
     assert base64.b64decode(stored) == b"deploy:may-only-pull"
     assert not list(tmp_path.glob(".ansible/**/config.json"))
-    place.client.images.remove(f"{other}/acme/web:2", force=True)
+    for tag in ("2", "src-1"):
+        place.client.images.remove(f"{other}/acme/web:{tag}", force=True)
 
 
 def test_the_swarm_remembers_the_newest_pipeline_of_each_stack(place):

@@ -1,0 +1,8 @@
+---
+breaking_changes:
+  - >-
+    A generated registry password is hashed at bcrypt's lowest cost, which makes every push and pull
+    faster. A chosen password keeps cost 10. The next ``apply`` restarts the registry once. Version 1
+    then rejects the password, so upgrade every controller and pipeline.
+minor_changes:
+  - A build is pushed once to the cluster's registry, however many services use it.
