@@ -31,6 +31,7 @@ action_groups:
     - _release_clean_up
     - _release_finish
     - _release_plan
+    - _release_step
     - _replacement_state
     - _scheduled_jobs
     - _service_logins

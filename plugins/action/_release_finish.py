@@ -10,7 +10,7 @@ from typing import Any
 
 from ..module_utils.engine import lock
 from ..module_utils.model.codec import decode, encode
-from ..module_utils.model.redaction import masked_lines, variables_of
+from ..module_utils.model.redaction import masked_lines
 from ..module_utils.release import unjudged
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import ReleaseRequest
@@ -74,10 +74,8 @@ class ActionModule(StackAction):
 
     def _masked(self, text: str) -> str:
         """Return what a hook or a health check printed, without the stack's values and secrets."""
-        variables = variables_of(self._comparison.compose or {})
-        variables += variables_of({"services": self._comparison.jobs})
         mask = SecretMask(self._templar, self.variables, self._display)
-        return mask(masked_lines([str(text)], variables)[0])
+        return mask(masked_lines([str(text)], self._comparison.variables)[0])
 
     def _failed_step(
         self, step: Mapping[str, Any], failure: Mapping[str, Any], early: Mapping[str, Any]

@@ -75,7 +75,7 @@ class ActionModule(StackAction):
 
     def work(self) -> dict[str, Any]:
         step = self._task.args.get("step", "release")
-        if step in (OBJECTS, FILES, "inspected", "ended"):
+        if step in (OBJECTS, FILES, "inspected"):
             earlier = self.registered("stack_plan")
             return self._run_step(step, decode(ReleaseRequest, earlier["request"]), "", earlier)
         config = self._inputs.config
@@ -158,11 +158,8 @@ class ActionModule(StackAction):
         """Return the task's result. `earlier` is the result of the previous step."""
         request = decode(ReleaseRequest, _plain(encode(request)))
         try:
-            if step == "ended":
-                return {"changed": self._stage(self._after_step(request, earlier))}
             if step in (OBJECTS, FILES):
-                steps = earlier["work"]["prepare"]["steps"]
-                call = self._stage_call(request, decode(Comparison, earlier), [step], steps)
+                call = self._stage_call(request, decode(Comparison, earlier), [step])
                 return {"changed": self._stage(call)}
             return self._plan(request, text, earlier)
         except ModuleError as error:
@@ -198,9 +195,7 @@ class ActionModule(StackAction):
             return at_risk
         if at_risk.get(TO_SAVE) or request.config.name in self._restored:
             plan = replace(plan, prepare=replace(plan.prepare, prepares=True))
-        call = self._stage_call(
-            request, planned.comparison, plan.prepare.staged, plan.prepare.steps
-        )
+        call = self._stage_call(request, planned.comparison, plan.prepare.staged)
         staged = self._stage(call.without_existing(manager))
         if lint := _plain(planned.lint):
             options = lint_options(request, planned.comparison)
@@ -261,32 +256,15 @@ class ActionModule(StackAction):
             call.cache = {node_cache.FOLDER: node_cache.SOURCE}
         return bool(self._call_module(stack=call.stack, stage=encode(call))["changed"])
 
-    def _after_step(self, request: ReleaseRequest, earlier: Mapping[str, Any]) -> StageCall:
-        """Return the call that removes a step's job, and stages the stack file after the last."""
-        steps, number = earlier["work"]["prepare"]["steps"], int(self._task.args["number"])
-        step, passed = steps[number - 1], earlier.get("passed_step") == number
-        parts = [FILES] if passed and number == len(steps) else []
-        call = self._stage_call(request, decode(Comparison, earlier), parts)
-        call.ended_job = step["services"][0] if step["job"] else ""
-        if not passed:
-            call.ended_steps = request.folder
-        return call
-
     def _stage_call(
-        self,
-        request: ReleaseRequest,
-        compared: Comparison,
-        parts: Sequence[str],
-        steps: Sequence[Mapping[str, Any]] = (),
+        self, request: ReleaseRequest, compared: Comparison, parts: Sequence[str]
     ) -> StageCall:
         config = request.config
         names = {"secret": request.secret_names, "config": request.config_names}
         call = StageCall(config.name, config.encryption, names)
         if OBJECTS in parts:
             call.networks, call.contents = config.networks, self._contents(request)
-            call.files = {step["file"]: step["text"] for step in steps if step["file"]}
         if FILES in parts:
-            call.ended_steps = request.folder
             texts = {"compose.yml": compared.text, "rollout.json": compared.handed_over}
             for name, text in texts.items():
                 if text is not None:

@@ -6,12 +6,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..module_utils.rollout.task_logs import log_prefix
 from ..plugin_utils.edge import wait as edge_wait
 from ..plugin_utils.output import progress
 from ..plugin_utils.preflight.skip_checks import is_return
 from ..plugin_utils.release.run_locks import OwnedAction
-from ..plugin_utils.release.secret_mask import SecretMask
+from ..plugin_utils.release.secret_mask import SecretMask, with_masked_logs
 
 
 class ActionModule(OwnedAction):
@@ -32,10 +31,4 @@ class ActionModule(OwnedAction):
                 self._task.args["routes"] = {**self._task.args["routes"], "is_return": True}
         with progress.following(self, task_vars, mask=mask):
             result = super().run(tmp, task_vars)
-        for name, service in result.get("services", {}).items():
-            if service.get("log_tail"):
-                prefix = log_prefix(name)
-                safe = {prefix + line: prefix + mask(line) for line in service["log_tail"]}
-                service["log_tail"] = [mask(line) for line in service["log_tail"]]
-                result["report"] = [safe.get(line, line) for line in result["report"]]
-        return result
+        return with_masked_logs(result, mask)

@@ -34,45 +34,21 @@ options:
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
-import time
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.lock import LockLostError, Renewal
-from ..module_utils.model.task_presence import still_there
-from ..module_utils.nodes import drain
-from ..module_utils.release.services import ServiceError, wait
+from ..module_utils.release import leftover_job
+from ..module_utils.release.services import ServiceError
 
 
 def run(module: AnsibleModule, engine: Engine) -> list[str]:
     """Remove a leftover job, and return the report. Raises ServiceError if it does not end."""
-    name, seconds = f"{module.params['stack']}_{module.params['service']}", module.params["timeout"]
-    services = engine.get("/services", filters=stack_filter(module.params["stack"]))
-    there = next((one for one in services if drain.name_of(one) == name), None)
-    if there is None:
-        return []
-    line = f"{name} of an earlier run {'would be' if module.check_mode else 'is'} removed"
-    if module.check_mode:
-        return [line]
-    keep = Renewal(engine, module.params["lock_owner"]).keep
-
-    def complaint() -> str:
-        # No API filter finds the tasks of a removed service.
-        left = still_there(engine.get("/tasks"), engine.get("/nodes"), [there["ID"]])
-        return "at work" if left else ""
-
-    if drain.mode_of(there).endswith("Job") and wait(complaint, time.monotonic() + seconds, keep):
-        raise ServiceError(
-            f"{name} of an earlier run is still running after {seconds} s, and must not be "
-            f"stopped halfway. 'docker service logs {name}' on a manager tells what it does. When "
-            "it has ended, run this again; if it hangs, end it yourself: 'docker service rm "
-            f"{name}'."
-        )
-    engine.delete(f"/services/{there['ID']}")
-    if wait(complaint, time.monotonic() + seconds, keep):
-        raise ServiceError(f"{name} of an earlier run has not ended after {seconds} s.")
-    return [line]
+    params, dry = module.params, module.check_mode
+    keep = Renewal(engine, params["lock_owner"]).keep
+    stack, service = params["stack"], params["service"]
+    return leftover_job.remove(engine, stack, service, keep, params["timeout"], dry)
 
 
 def main() -> None:
@@ -80,7 +56,7 @@ def main() -> None:
         argument_spec={
             "stack": {"type": "str", "required": True},
             "service": {"type": "str", "required": True},
-            "timeout": {"type": "int", "default": 300},
+            "timeout": {"type": "int", "default": leftover_job.SECONDS},
             "lock_owner": {"type": "dict"},
             **ENGINE_OPTIONS,
         },

@@ -21,17 +21,13 @@ options:
         compares. V(render) returns the stack file as C(text).
       - The others continue with C(stack_plan). V(inspected) lints and stages after the nodes were
         inspected, V(objects) and V(files) stage what was postponed.
-      - V(ended) cleans up after a job or another early step.
     type: str
-    choices: [release, lint, evaluate, render, inspected, objects, files, ended]
+    choices: [release, lint, evaluate, render, inspected, objects, files]
     default: release
   inspected:
     description: For V(inspected), the options C(probes) and C(images) of the lint.
     type: dict
     default: {}
-  number:
-    description: For V(ended), the number of the early step.
-    type: int
   call:
     description: Filled in by the action plugin.
     type: dict
@@ -62,7 +58,7 @@ from ..module_utils.release.manager_calls import ObserveCall, StageCall
 from ..module_utils.stackfile.compose_values import ComposeError
 from ..module_utils.volumes.container_writes import SCAN_SECONDS, ScanError, Scanner
 
-STEPS = ["release", "lint", "evaluate", "render", "inspected", "objects", "files", "ended"]
+STEPS = ["release", "lint", "evaluate", "render", "inspected", "objects", "files"]
 
 
 def run(module: AnsibleModule, call: dict[str, Any]) -> dict[str, Any]:
@@ -91,7 +87,6 @@ def main() -> None:
         argument_spec={
             "step": {"type": "str", "choices": STEPS, "default": "release"},
             "inspected": {"type": "dict", "default": {}},
-            "number": {"type": "int"},
             "call": {"type": "dict"},
             **ENGINE_OPTIONS,
         },

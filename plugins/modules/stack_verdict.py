@@ -274,30 +274,20 @@ services:
 
 import time
 from contextlib import ExitStack, closing
-from dataclasses import replace
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.edge.observer import Observer
 from ..module_utils.edge.page_client import PageClient
 from ..module_utils.edge.route_watch import Release, RouteWatch
-from ..module_utils.engine import commands
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.text import as_lines, headline
-from ..module_utils.rollout import events, time_limits
-from ..module_utils.rollout.ended import JOURNAL, pull_error
+from ..module_utils.rollout import time_limits
 from ..module_utils.rollout.route_result import RouteResult
-from ..module_utils.rollout.task_logs import CrashLogs, Log, read_crash_log
-from ..module_utils.rollout.verdict import Result, Snapshot, Verdict, Watch, excused, next_pause
-
-JOB_LOG_LINES = 200  # a job's service is removed afterwards, and its log with it
-# The rest of a release waits for its jobs, and most of them are short.
-JOB_PAUSE = 0.3
-SHORT_JOB_SECONDS = 30.0
-# A release may heal a service that was unhealthy before, which gets so many further seconds.
-RECOVERY_SECONDS = 20.0
+from ..module_utils.rollout.verdict import Verdict, Watch
+from ..module_utils.rollout.waiting import Wait
 
 
 def start_watch(module: AnsibleModule) -> Watch:
@@ -339,71 +329,6 @@ def start_route_watch(module: AnsibleModule, engine: Engine, exits: ExitStack) -
     return RouteWatch(engine, client, observer, release)
 
 
-def wait_for_verdicts(
-    module: AnsibleModule,
-    engine: Engine,
-    watch: Watch,
-    crash_logs: CrashLogs,
-    routes: RouteWatch | None,
-) -> tuple[dict[str, Result], Snapshot]:
-    """Return the results and their snapshot when every verdict is final or the time is over."""
-    deadline = time_limit(module, engine) + time.monotonic()
-    recovery_deadline = 0.0
-    renewal = Renewal(engine, module.params["lock_owner"])
-    rollout = events.Rollout(watch.stack)
-    while True:
-        renewal.keep()
-        results = {}
-        try:
-            snapshot = Snapshot.read(engine, stack_filter(watch.stack))
-        except EngineError:  # a change of the leader interrupts the API for a few seconds
-            if time.monotonic() >= deadline:
-                raise
-        else:
-            results, now = watch.evaluate(snapshot), time.monotonic()
-            rollout.report(results, snapshot)
-            unhealthy = excused(results, module.params["ill_before"])
-            decided = all(results[name].final for name in results.keys() - unhealthy)
-            recovered = all(results[name].converged for name in unhealthy)
-            recovery_deadline = (recovery_deadline or now + RECOVERY_SECONDS) if decided else 0.0
-            is_over = now >= deadline or (decided and (recovered or now >= recovery_deadline))
-            good = all(results[name].converged for name in results.keys() - unhealthy)
-            # The requests after a good verdict have time limits of their own.
-            awaited = routes and not routes.step(results, snapshot, is_over and good) and good
-            if (is_over and not awaited) or (routes and routes.blamed):
-                return results, snapshot
-            if routes and is_over:
-                routes.pause()
-                continue
-            crash_logs.report(watch.crashed_tasks(results, snapshot))
-        pause = next_pause(results.values(), time.time())
-        if module.params["logs"] and time.time() - watch.started < SHORT_JOB_SECONDS:
-            pause = min(pause, JOB_PAUSE)
-        time.sleep(pause)
-
-
-def with_pull_error(result: Result) -> Result:
-    """Return the result with the error of a failed pull, if this host's journal has it."""
-    if not result.unpulled:
-        return result
-    task = result.unpulled[0]
-    if error := pull_error(commands.run([*JOURNAL, f"--grep={task}"])[1], task):
-        text = f"{result.last_error}: the pull failed: {error}"
-        return replace(result, last_error=text, unpulled=None)
-    return result
-
-
-def read_job_logs(engine: Engine, results: dict[str, Result], snapshot: Snapshot) -> dict[str, Log]:
-    """Return a longer log of each service that has a failed or a completed task."""
-    logs = {}
-    for name, result in results.items():
-        if result.failed_task:
-            logs[name] = read_crash_log(engine, snapshot.task(result.failed_task), JOB_LOG_LINES)
-        elif result.done_task:
-            logs[name] = read_crash_log(engine, snapshot.task(result.done_task), JOB_LOG_LINES)
-    return logs
-
-
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -431,30 +356,19 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    started, watch = time.monotonic(), start_watch(module)
+    params, watch = module.params, start_watch(module)
     try:
-        engine = Engine(module.params["docker_host"])
-        crash_logs = CrashLogs(engine)
+        engine = Engine(params["docker_host"])
         with ExitStack() as exits:
             routes = start_route_watch(module, engine, exits)
-            results, snapshot = wait_for_verdicts(module, engine, watch, crash_logs, routes)
+            timeout, keep = time_limit(module, engine), Renewal(engine, params["lock_owner"]).keep
+            wait = Wait(engine, watch, timeout, keep, params["ill_before"], routes, params["logs"])
+            report = wait.run()
     except (EngineError, LockLostError) as error:
         module.fail_json(msg=f"no verdict on the stack {watch.stack}: {error}")
-    results = {name: with_pull_error(result) for name, result in results.items()}
-    logs = read_job_logs(engine, results, snapshot) if module.params["logs"] else {}
-    if not logs:  # a job's log is printed next, but a release's report only after its rollback
-        crash_logs.report(watch.crashed_tasks(results, snapshot))
-    for name, result in results.items():
-        if not result.converged and name not in logs:
-            logs[name] = crash_logs.read(snapshot.task(result.failed_task))
-    # The logs of these tasks have the cause, and a rollback would end them.
-    for name, task in (routes.failing | routes.blamed if routes else {}).items():
-        logs[name] = crash_logs.read(task)
-    seconds = time.monotonic() - started
-    report = watch.report(results, snapshot, logs, seconds, module.params["ill_before"])
     returned = report.to_json() | ({"routes": list(map(encode, routes.results))} if routes else {})
     if report.verdict != Verdict.CONVERGED and module.params["fail"] and not module.check_mode:
-        state = f"{report.verdict.value.replace('_', ' ')} after {seconds:.0f} s"
+        state = f"{report.verdict.value.replace('_', ' ')} after {report.seconds:.0f} s"
         summaries = map(report.summary, report.unconverged)
         lines = as_lines([f"the stack {watch.stack} is {state}.", *summaries])
         module.fail_json(msg=headline(lines), findings=lines, **returned)

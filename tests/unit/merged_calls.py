@@ -19,7 +19,7 @@ FOLDER = Path(os.environ["STAND_INS"])
 TABLE = json.loads((FOLDER / "answers.json").read_text())
 
 
-def answer(name, args):
+def row_of(name, args, seen=None):
     used = [json.loads(line)["row"] for line in (FOLDER / "calls").read_text().splitlines()]
     fitting = [
         (f"{name} {number}", given)
@@ -28,7 +28,13 @@ def answer(name, args):
     ]
     row, given = next((one for one in fitting if one[0] not in used), fitting[-1])
     with (FOLDER / "calls").open("a") as file:
-        file.write(json.dumps({"module": name, "args": args, "seen": {}, "row": row}) + "\\n")
+        call = {"module": name, "args": args, "seen": seen or {}, "row": row}
+        file.write(json.dumps(call) + "\\n")
+    return given
+
+
+def answer(name, args):
+    given = row_of(name, args)
     if given.get("failed"):
         raise EngineError(500, given["msg"])
     return {"changed": False, **given}
@@ -84,6 +90,7 @@ if RELEASE in TABLE:
     RemoteManager.get = lambda *_args, **_query: []
 """
 ON_THE_MANAGER = """
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import specs, transient
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import cleanup, staging
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import (
@@ -124,6 +131,30 @@ if RELEASE in TABLE:
     Engine.raw = None
     staging.create_networks = lambda *_args: []
 """
+# A step's deployment and its wait answer as docker_stack and stack_verdict do.
+IN_A_STEP = """
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_deploy
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import early_steps
+
+
+def attempt(self, *_client):
+    seen = ["pipe", self.text]
+    if not self.text:
+        seen = [oct(os.stat(self.file).st_mode & 0o777), Path(self.file).read_text()]
+    args = {"name": self.stack, "compose": [self.file], "with_registry_auth": self.registry_auth}
+    return row_of("community.docker.docker_stack", args, {"compose": seen})
+
+
+def wait(_self, call):
+    args = {key: getattr(call, key) for key in ("stack", "services", "timeout", "before")}
+    given = row_of("monsterstack.swarm.stack_verdict", {**args, "logs": call.job})
+    return {"verdict": "failed", "services": {}, "summary": [], **given}
+
+
+stack_deploy.Deployment._attempt = attempt
+early_steps._Runner.wait = wait
+early_steps.leftover_job.remove = lambda *_args: []
+"""
 START = 'if __name__ == "__main__":'
 
 
@@ -136,4 +167,7 @@ def merged_calls(project, answers):
     for module in ("plugins/modules/_release_plan.py", "plugins/modules/_release_finish.py"):
         text = (project / module).read_text(encoding="utf-8")
         texts[module] = text.replace(START, f"{SHARED}{ON_THE_MANAGER}\n{START}")
+    step = "plugins/modules/_release_step.py"
+    text = (project / step).read_text(encoding="utf-8")
+    texts[step] = text.replace(START, f"{SHARED}{ON_THE_MANAGER}{IN_A_STEP}\n{START}")
     return texts

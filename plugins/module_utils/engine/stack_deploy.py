@@ -9,7 +9,7 @@ import time
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..model.redaction import masked_lines, redacted
+from ..model.redaction import masked_error
 from . import commands, transient
 from .client import Engine, EngineError, stack_filter
 
@@ -38,7 +38,7 @@ class Deployment:
         while True:
             result = {**self._attempt(docker_host, docker), "attempts": attempts}
             if attempts > transient.RETRIES or not transient.is_transient(result):
-                return {**result, "changed": has_changed(result)}
+                return {**result, "changed": transient.has_changed(result)}
             time.sleep(transient.PAUSE)
             attempts += 1
 
@@ -49,25 +49,19 @@ class Deployment:
         # The client resolves a piped file's relative paths from its working directory.
         folder = os.path.dirname(self.file)
         try:
+            os.makedirs(folder, 0o755, exist_ok=True)
             engine = Engine(docker_host)
             before = self._specs(engine)
             code, _output, error = commands.run(command, self.text, folder)
             changed = self._specs(engine) != before
-        except EngineError as problem:
-            return {"changed": False, "failed": True, "msg": self._masked(str(problem))}
+        except (EngineError, OSError) as problem:
+            reason = masked_error(str(problem), self.variables)
+            return {"changed": False, "failed": True, "msg": reason}
         if code:
-            return {"changed": changed, "failed": True, "rc": code, "stderr": self._masked(error)}
+            reason = masked_error(error, self.variables)
+            return {"changed": changed, "failed": True, "rc": code, "stderr": reason}
         return {"changed": changed}
 
     def _specs(self, engine: Engine) -> dict[str, Any]:
         services = engine.get("/services", filters=stack_filter(self.stack))
         return {service["ID"]: service["Spec"] for service in services}
-
-    def _masked(self, text: str) -> str:
-        return masked_lines([redacted(text, self.variables)], self.variables)[0]
-
-
-def has_changed(result: dict[str, Any]) -> bool:
-    """Return whether a deployment changed a service, from the result of its last attempt."""
-    # An attempt that seemed to fail may have changed everything, and then the next changes nothing.
-    return bool(result.get("changed") or result.get("attempts", 1) > 1)

@@ -55,3 +55,9 @@ def is_transient(result: Mapping[str, Any]) -> bool:
         return True
     is_late_write = result.get("attempts", 1) > 1 and "already exists" in result["stderr"]
     return is_late_write or bool(PATTERN.search(result["stderr"]))
+
+
+def has_changed(result: Mapping[str, Any]) -> bool:
+    """Whether a deployment changed a service, from the result of its last attempt."""
+    # An attempt that seemed to fail may have changed everything, and then the next changes nothing.
+    return bool(result.get("changed") or result.get("attempts", 1) > 1)

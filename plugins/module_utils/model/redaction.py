@@ -87,5 +87,9 @@ def docker_error(result: Mapping[str, Any], plan: Mapping[str, Any]) -> str:
     text = text or str(result.get("msg") or "no reason given")
     files = [plan.get("compose"), (plan.get("release") or {}).get("compose")]
     files.append({"services": plan.get("jobs")})
-    variables = [one for file in files for one in variables_of(file or {})]
+    return masked_error(text, [one for file in files for one in variables_of(file or {})])
+
+
+def masked_error(text: str, variables: Sequence[str]) -> str:
+    """Return an error of Docker without the values of `variables` (`NAME=value`)."""
     return masked_lines([redacted(text, variables)], variables)[0]

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..model.api import Api
-from ..model.redaction import docker_error
+from ..model.redaction import docker_error, variables_of
 from .changes import Action, ServiceChange
 
 
@@ -57,6 +57,11 @@ class Comparison:
     lasting: str | None = None
     spread: dict[str, Any] = field(default_factory=dict)
     unrecorded_jobs: list[str] = field(default_factory=list)
+
+    @property
+    def variables(self) -> list[str]:
+        """Return `NAME=value` for the variables of all services and jobs."""
+        return variables_of(self.compose or {}) + variables_of({"services": self.jobs})
 
     def with_action(self, action: Action) -> list[str]:
         """Return the short names of the services that have this action."""

@@ -10,14 +10,13 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ..engine import observation, private_files, specs, startup_file
+from ..engine import observation, private_files, startup_file
 from ..engine.client import Engine
 from ..engine.manager_tools import Tools
 from . import staging
 
 # The lint needs only their names, and their data are the files and records of all stacks.
 ALL_CONFIGS = observation.request("/configs")
-STEP_FILE = "step-{}.json"  # in the stack's folder: the file of a job or another early step
 
 
 @dataclass(frozen=True)
@@ -62,14 +61,11 @@ class StageCall:
     networks: list[str] = field(default_factory=list)
     contents: dict[str, dict[str, Any]] = field(default_factory=dict, repr=False)
     files: dict[str, str] = field(default_factory=dict, repr=False)  # texts by path
-    ended_job: str = ""  # the short name of a service to remove
-    ended_steps: str = ""  # the folder whose step files are removed
     cache: dict[str, str] = field(default_factory=dict, repr=False)  # startup files by folder
 
     @property
     def has_work(self) -> bool:
-        removes = self.ended_job or self.ended_steps
-        return bool(self.networks or any(self.contents.values()) or self.files or removes)
+        return bool(self.networks or any(self.contents.values()) or self.files)
 
     def without_existing(self, engine: Engine) -> StageCall:
         """Leave out the networks and configs that Swarm has, which may save the whole call."""
@@ -85,10 +81,6 @@ class StageCall:
     def run(self, engine: Engine) -> bool:
         """Do the work, and return whether there was any. Raises EngineError and OSError."""
         done: list[object] = []
-        if self.ended_job:
-            done.append(specs.remove_service(engine, f"{self.stack}_{self.ended_job}"))
-        for file in Path(self.ended_steps).glob(STEP_FILE.format("*")) if self.ended_steps else ():
-            file.unlink()
         if self.networks:
             done += staging.create_networks(engine, self.networks, self.encryption)
         for kind, contents in self.contents.items():

@@ -9,19 +9,16 @@ from typing import Any
 
 from ansible.module_utils.common.dict_transformations import dict_merge
 
-from ..model import passwords
 from ..model.held import Hold
 from ..stackfile import compose, relay, route_labels, routes
 from . import database_move, halt, replaced_tasks
 from .comparison import Comparison
 from .config import Purpose, RecordId, ReleaseRequest
 from .database_move import Move
-from .manager_calls import STEP_FILE
 from .obstacles import before_steps
 from .outage import OutagePlan
 
-# The parts that are staged before a deployment. Objects are networks, secrets and configs, and
-# they bring the files of the early steps along.
+# The parts that are staged before a deployment. Objects are networks, secrets and configs.
 OBJECTS, FILES = "objects", "files"
 BY_HAND = "#   docker stack deploy --with-registry-auth --resolve-image never -c THIS_FILE"
 
@@ -76,10 +73,10 @@ class Prepare:
 
     prepares: bool  # prepare.yml has work
     staged: list[str]  # the parts that the planning call stages
-    postponed: list[str]  # the parts that prepare.yml stages; the last step brings FILES
+    postponed: list[str]  # the parts that prepare.yml stages
     data: dict[str, Any]  # the options of _stack_data
     leftovers: dict[str, Any]  # obstacles without running tasks, or in the way of a step
-    steps: list[dict[str, Any]]  # jobs.Step, with the keys that _Phases.step adds
+    steps: list[dict[str, Any]]  # jobs.Step, with its `number`
     databases: bool  # they are created if they are missing
     restore_point: int  # this release's number if it may change them, else 0
     holds: dict[str, Any]  # each service's Hold while a node is down
@@ -201,7 +198,8 @@ class _Phases:
         self.paced = deploys and comparison.pace is not None
 
     def prepare(self, parts: list[str], inspect: Inspect, lint: LintResult | None) -> Prepare:
-        steps = [self.step(*one) for one in enumerate(self.comparison.steps, 1) if self.deploys]
+        planned = self.comparison.steps if self.deploys else []
+        steps = [{**step, "number": number} for number, step in enumerate(planned, 1)]
         data = lint.prepare if lint and self.deploys else {}
         early = before_steps(self.request.config.name, self.obstacles, steps)
         leftovers = self.obstacles if self.obstacles.get("harmless") else early
@@ -227,7 +225,7 @@ class _Phases:
             or staged != parts
             or databases,
             staged=staged,
-            postponed=[part for part in parts[len(staged) :] if not (steps and part == FILES)],
+            postponed=parts[len(staged) :],
             data=data,
             leftovers=leftovers,
             steps=steps,
@@ -241,17 +239,6 @@ class _Phases:
     def _ordered(self, move: Move, steps: list[dict[str, Any]]) -> Move:
         routed, running = self.request.config.cluster.get("routes"), self.request.state.running
         return database_move.ordered(move, self.comparison.compose, steps, routed or (), running)
-
-    def step(self, number: int, step: dict[str, Any]) -> dict[str, Any]:
-        """Return a step with its staged file, and whether a service has the name of its job."""
-        # A file with passwords exists only while Docker reads it.
-        is_staged = step["text"] and not passwords.PLACEHOLDER.search(step["text"])
-        return {
-            **step,
-            "number": number,
-            "file": f"{self.request.folder}/{STEP_FILE.format(number)}" if is_staged else "",
-            "replaces": step["job"] and step["services"][0] in self.comparison.plan,
-        }
 
     def deploy(self) -> Deploy:
         request, comparison = self.request, self.comparison

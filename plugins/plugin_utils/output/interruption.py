@@ -39,7 +39,7 @@ class OpenReleases:
     _by_host: dict[str, _Release] = field(default_factory=dict)
 
     def note_start(self, host: str, module: str) -> None:
-        if module in ("docker_stack", "_release_act") and host in self._by_host:
+        if module in ("docker_stack", "_release_act", "_release_step") and host in self._by_host:
             self._by_host[host].has_begun = True
 
     def note_result(

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
@@ -14,6 +14,7 @@ from ansible.template import Templar
 from ansible.utils.display import Display
 
 from ...module_utils.model.redaction import HIDDEN, masked
+from ...module_utils.rollout.task_logs import log_prefix
 from ...module_utils.stackfile.objects import content_bytes
 
 
@@ -40,3 +41,15 @@ class SecretMask:
         except (AnsibleError, TypeError, ValueError):
             self.display.warning("The task's log is hidden, because stack_secrets cannot be read.")
             return None
+
+
+def with_masked_logs(result: Mapping[str, Any], mask: Callable[[str], str]) -> dict[str, Any]:
+    """Return a result of stack_verdict with `mask` applied to the lines of its tasks' logs."""
+    safe = dict(result)
+    for name, service in result.get("services", {}).items():
+        if lines := service.get("log_tail"):
+            prefix, tail = log_prefix(name), [mask(line) for line in lines]
+            replaced = {prefix + line: prefix + mask(line) for line in lines}
+            safe["services"] = {**safe["services"], name: {**service, "log_tail": tail}}
+            safe["report"] = [replaced.get(line, line) for line in safe["report"]]
+    return safe

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The base class of the actions _release_plan and _release_finish."""
+"""The base class of the actions _release_plan, _release_step and _release_finish."""
 
 from __future__ import annotations
 

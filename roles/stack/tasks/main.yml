@@ -21,19 +21,10 @@
           when: stack_plan.work.deploy.clears
 
         - name: Deploy the stack
-          community.docker.docker_stack:
-            name: "{{ stack_plan.work.stack }}"
-            compose: ["{{ stack_plan.work.deploy.file }}"]
-            with_registry_auth: "{{ stack_plan.work.deploy.registry_auth }}"
-            resolve_image: never  # the digests stand in the file; nobody may choose others
-          environment: "{{ stack_plan.environment }}"
-          register: __stack_deployed
-          # An attempt that seemed to fail may have changed everything, and then the next one changes nothing.
-          changed_when: __stack_deployed is changed or __stack_deployed.attempts | default(1) > 1
-          no_log: true  # Docker's errors quote environment values
-          until: not __stack_deployed | monsterstack.swarm._is_transient
-          retries: "{{ __stack_retries }}"
-          delay: "{{ __stack_pause }}"
+          ansible.builtin.import_tasks: deploy_file.yml
+          vars:
+            __stack_what: Deploy the stack
+            __stack_file: "{{ stack_plan.work.deploy.file }}"
           when: stack_plan.work.deploys and not __stack_needs_passwords
 
         - name: Deploy the stack with the passwords of its databases

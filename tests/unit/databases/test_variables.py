@@ -168,7 +168,8 @@ def test_only_dockers_client_gets_the_password(tmp_path, monkeypatch, fails):
     )
     assert done.code == 2 * fails, done.output
     deployed = [call["seen"]["compose"] for call in done.of("docker_stack")]
-    assert deployed == [["0o600", text.replace(HELD, PASSWORD)]] * (2 + fails)
+    modes = ["pipe", *["0o600"] * (1 + fails)]
+    assert deployed == [[mode, text.replace(HELD, PASSWORD)] for mode in modes]
     assert [line for line in done.output.splitlines() if PASSWORD in line] == []
     assert PASSWORD not in str([call["args"] for call in done.calls])
     assert PASSWORD not in str(role.written(tmp_path))

@@ -62,7 +62,7 @@ KILOBYTES = {
     "_image_info": 34,
     # This and the next request the routes, which only a manager reaches. This one scans again too.
     "_release_plan": 192,
-    "stack_verdict": 268,  # 8 look for debug pages, whose text must not leave the manager
+    "stack_verdict": 274,  # 8 look for debug pages, whose text must not leave the manager
     "_release_finish": 188,  # it migrates old records before it adds one
     "_registry_expire": 66,
     "_stack_absent": 104,

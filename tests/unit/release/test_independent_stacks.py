@@ -96,6 +96,9 @@ def test_only_the_edges_own_failure_ends_the_wait(tmp_path, monkeypatch, event):
 
 # The edge gets its verdict once blog waits for it, and shop's job ends after blog's smoke test.
 GATES = """
+import os
+from pathlib import Path
+
 from ..module_utils.engine.waiting import wait_until
 from ..plugin_utils.output import progress
 
@@ -132,7 +135,8 @@ def test_a_stack_waits_for_the_edge_but_not_for_another_stacks_job(tmp_path, mon
         actions = stage.swarm / "plugins/action"
         real = (PROJECT / "plugins/action/_http_smoke.py").read_text()
         stage._put(actions / "http_smoke.py", real + SMOKE)
-        stage._put(actions / "stack_verdict.py", (actions / "stack_verdict.py").read_text() + GATES)
+        for action in (actions / "stack_verdict.py", actions / "_release_step.py"):
+            stage._put(action, action.read_text() + GATES)
         return stage
 
     def files(*services, **definition):
@@ -154,7 +158,7 @@ def test_a_stack_waits_for_the_edge_but_not_for_another_stacks_job(tmp_path, mon
     done = recordings.release(tmp_path, plays, files=shop, stacks=["shop", "blog", "edge"])
     assert done.code == 0, done.output
     checks = [one for one in done.calls if one["module"].endswith(("_verdict", "_http_smoke"))]
-    order = [call["host"].removeprefix("stack ") for call in checks]
+    order = [(call.get("host") or call["args"]["stack"]).removeprefix("stack ") for call in checks]
     assert order == ["blog", "edge", "blog", "shop", "shop"], done.output
 
 

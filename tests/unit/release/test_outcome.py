@@ -67,7 +67,7 @@ BOTH = ["objects", "files"]
 QUESTION = {"node": "n1", "volumes": ["shop_data"]}
 STEP = {"services": ["migrate"], "job": True, "made": ["service shop_db"], "changed": []}
 STEP |= {"text": "services: {}"}
-PLANNED_STEP = {**STEP, "number": 1, "file": "/f/step-1.json", "replaces": False}
+PLANNED_STEP = {**STEP, "number": 1}
 SMOKE = {"addresses": ["192.0.2.1"], "port": 80}
 
 
@@ -157,13 +157,7 @@ PLANS = {
         {},
         {"steps": [STEP]},
         {},
-        {"staged": ["objects"], "postponed": [], "steps": [PLANNED_STEP]},
-    ),
-    "a job that an interrupted run has left": (
-        {},
-        {"steps": [STEP], "plan": {"migrate": {"action": "removed"}}},
-        {},
-        {"steps": [{**PLANNED_STEP, "replaces": True}]},
+        {"staged": ["objects"], "postponed": ["files"], "steps": [PLANNED_STEP]},
     ),
     "a pin": ({}, {}, {"prepare": {"labels": {"a": "n1"}}}, {"prepares": True}),
     "a harmless obstacle": (

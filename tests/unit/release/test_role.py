@@ -178,20 +178,18 @@ def test_services_are_updated_only_after_their_job_succeeds(tmp_path: Path, fail
         "monsterstack.swarm.stack_verdict": [({"logs": True}, log), ({}, GOOD)],
     }
     plan = {"steps": [STEP, JOB], "text": '{"services": {"web": {}}}'}
-    if failing:  # an interrupted run has left the job
-        plan["plan"] = {**PLAN["plan"], "migrate": {"action": "removed"}}
     done = released(tmp_path, answers, plan=plan, stack_before=["migrate"])
     assert done.code == (2 if failing else 0), done.output
     removed, (handed, judged) = "docker_swarm_service", ("docker_stack", "stack_verdict")
-    leftover = ["_job_absent"] if failing else []
-    before = ["_stack_release", handed, judged, *leftover, handed, judged, removed]
+    before = ["_stack_release", handed, judged, handed, judged, removed]
     after = [handed, judged, "_stack_release", removed]
     assert done.order(*HANDED) == before + ([] if failing else after)
     texts = [call["seen"]["compose"][1] for call in done.of("docker_stack")]
     assert texts[:2] == ["{db}", "{migrate}"]
     assert texts[2:] == ([] if failing else [plan["text"]])
-    assert {call["seen"]["compose"][0] for call in done.of("docker_stack")} == {"0o600"}
-    left = [file.name for file in (tmp_path / "stacks/shop").iterdir()]
+    modes = [call["seen"]["compose"][0] for call in done.of("docker_stack")]
+    assert modes == ["pipe", "pipe", *([] if failing else ["0o600"])]
+    left = [file.name for file in tmp_path.glob("stacks/shop/*")]
     assert left == ([] if failing else ["compose.yml"])
     assert int(done.of("stack_verdict")[1]["args"]["timeout"]) == 3600
     assert "migrate | 3 tables made" in done.output
