@@ -2,7 +2,7 @@
 
 `main` is the processor time of ansible-playbook itself, and `forks` that of its ended children.
 A fork that ends late counts for the next task. The file named in TASK_STARTS gets each task's name
-when the task starts.
+when the task starts. The first row begins at the monotonic time TASK_TIMES_START, if that is set.
 """
 
 from __future__ import annotations
@@ -33,6 +33,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # ansible-core has no
         self._path = Path(os.environ.get("TASK_TIMES", os.devnull))
         self._path.write_text("wall\tmain\tforks\thosts\tskipped\ttask\n", encoding="utf-8")
         self._begin("(start)")
+        if start := os.environ.get("TASK_TIMES_START"):
+            self._began = (float(start), 0.0, 0.0)
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         del is_conditional

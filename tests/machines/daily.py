@@ -28,13 +28,14 @@ class Site:
     """The project's folder stays after a run, so that commands can be typed in it."""
 
     def __init__(self) -> None:
+        self.version = PROJECT  # the checkout whose command runs
         self.node = cluster().managers[0]
         home = KEPT / f"{cluster().machines.name}-{self.node.name}"
         self.folder, self._saved = home / STACK, home / "saved"
         self._specs = {}
 
     def run(self, *words):
-        return monsterstack(self.folder, *words)
+        return monsterstack(self.folder, *words, version=self.version)
 
     def succeed(self, *words):
         run = self.run(*words)
@@ -56,6 +57,10 @@ class Site:
         """Merge mappings into a YAML file: `merge(COMPOSE, {"services": {"web": {...}}})`."""
         document = _merged(yaml.safe_load((self.folder / name).read_text()), changes)
         self.write(name, yaml.safe_dump(document, sort_keys=False))
+
+    def is_saved(self):
+        """Return whether an earlier run has made the project."""
+        return self._saved.exists()
 
     def restore(self):
         """Return all files to their state after the first `apply`. The cluster stays as it is."""
