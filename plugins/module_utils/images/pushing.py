@@ -69,19 +69,16 @@ class Pusher:
 
     def name(self, image: Pending, with_release_tag: bool = True) -> None:
         """Let this host's engine know an image by its digest and tags. Raises BuildError."""
-        reference, tags = image.image_id, [image.source_tag]
-        if image.is_stored:
-            reference = self._fetch(image)
-        if with_release_tag:
-            tags.append(image.tag)
+        source, engine = image.image_id or self._fetch(image), self.registries.engine
+        tags = [image.source_tag, image.tag] if with_release_tag else [image.source_tag]
         try:
             for tag in tags:
-                self.registries.engine.post(
-                    f"/images/{reference}/tag", None, repo=image.name, tag=tag
-                )
+                engine.post(f"/images/{source}/tag", None, repo=image.name, tag=tag)
         except EngineError as error:
             problem = f"the built image of {image.name} cannot be named. Run this again."
             raise BuildError(problem, str(error)) from error
+        if image.image_id and image.is_stored:
+            self._fetch(image)
 
     def _fetch(self, image: Pending) -> str:
         """Return a stored image's name in the engine, after a pull if the engine lacks that name.
