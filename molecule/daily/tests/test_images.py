@@ -5,7 +5,7 @@ import json
 import pytest
 
 from tests.machines.cluster import cluster
-from tests.machines.daily import COMPOSE, STACK
+from tests.machines.daily import COMPOSE, SECRET_KEY, STACK
 from tests.machines.leftovers import remove_volumes
 
 pytestmark = pytest.mark.machines
@@ -13,6 +13,7 @@ pytestmark = pytest.mark.machines
 DB, BASE = (f"registry.swarm.internal:5443/upstream/{name}:latest" for name in ("db", "base"))
 # As a real database does, the stand-in converts its data and rejects that of a later version.
 SERVER = "[ $(cat /data/v || echo 0) -le $V ] && echo $V >/data/v && exec sleep 1d"
+REPOSITORIES = "/var/lib/docker/volumes/registry_data/_data/docker/registry/v2/repositories"
 ALWAYS = {"restart": "always", "stop_grace_period": "1s"}
 
 
@@ -31,6 +32,14 @@ def inside(site, service, command):
 
 def tasks(*services):
     return {task["ID"] for name in services for task in cluster().tasks(f"{STACK}_{name}")}
+
+
+def image_of(service):
+    return cluster().service(f"{STACK}_{service}")["TaskTemplate"]["ContainerSpec"]["Image"]
+
+
+def registry_files(site):
+    return set(site.node.run(f"find {REPOSITORIES} -type f -printf '%p %T@\\n'").splitlines())
 
 
 def newer(site):
@@ -96,6 +105,20 @@ def test_services_that_share_a_build_keep_their_tasks_when_another_is_edited(sit
     site.merge(COMPOSE, {"services": twins})
     site.succeed("deploy")
     before = tasks(*twins)
+    for name in twins:
+        tagged, _at, digest = image_of(name).partition("@")
+        repository, _colon, tag = tagged.partition("/")[2].partition(":")
+        link = f"{REPOSITORIES}/{repository}/_manifests/tags/{tag}/current/link"
+        assert site.node.run(f"cat {link}").strip() == digest
     site.write("page.txt", "edition-2\n")
     site.succeed("deploy")
     assert (site.page(), tasks(*twins)) == ("edition-2", before)
+
+
+def test_a_changed_value_and_its_rollback_build_and_push_nothing(site):
+    before = image_of("web"), registry_files(site)
+    site.edit(".env", SECRET_KEY, "another-key")
+    for command, key in (("deploy", "another-key"), ("rollback", SECRET_KEY)):
+        site.succeed(command)
+        assert inside(site, "web", "printenv SECRET_KEY") == key
+        assert (image_of("web"), registry_files(site)) == before

@@ -1,12 +1,16 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a Dockerfile takes from outside its context: base images and build arguments."""
+"""What a Dockerfile reads: base images, build arguments and files of its context."""
 
 from __future__ import annotations
 
+import json
+import posixpath
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
+from fnmatch import fnmatchcase
 from typing import Any
 
 # `FROM scratch` is no image.
@@ -81,6 +85,41 @@ def stage_names(text: str) -> set[str]:
     """Return the names of a Dockerfile's stages, in lower case."""
     lines = (rest.lower().split() for word, rest in _instructions(text) if word == "FROM")
     return {parts[-1] for parts in lines if parts[-2:-1] == ["as"]}
+
+
+def may_read(text: str, path: str) -> bool:
+    """Return False only if no stage of a Dockerfile can read this file of its context."""
+    sources: list[str] = []
+    for word, rest in _instructions(text):
+        if word == "ONBUILD" or (word == "FROM" and "onbuild" in rest.lower()):
+            return True
+        if word == "RUN" and any(map(_mounts_context, _MOUNT.findall(rest))):
+            return True
+        if word in ("COPY", "ADD") and not re.match(r"(?:--\S+\s+)*--from=", rest):
+            sources += _copied(re.sub(r"^(?:--\S+\s+)*", "", rest))
+    # Without any COPY, a base image's ONBUILD probably copies the sources.
+    return not sources or any(_may_match(source, path) for source in sources)
+
+
+def _copied(arguments: str) -> list[str]:
+    """Return the sources among the arguments of COPY, which may be a JSON list."""
+    with suppress(ValueError):
+        if arguments.startswith("["):
+            return [str(path) for path in json.loads(arguments)[:-1]]
+    return arguments.split()[:-1]
+
+
+def _mounts_context(mount: str) -> bool:
+    fields = dict(field.partition("=")[::2] for field in _unquoted(mount).split(","))
+    return fields.get("type") not in ("cache", "tmpfs", "secret", "ssh") and "from" not in fields
+
+
+def _may_match(source: str, path: str) -> bool:
+    pattern = posixpath.normpath(f"/{source}").lstrip("/")
+    if re.search(r"[$\\[\"']|\*\*", pattern):
+        return True
+    names = zip(path.split("/"), pattern.split("/")) if pattern else ()
+    return all(fnmatchcase(name, wanted) for name, wanted in names)
 
 
 def takes_tag(text: str, own_default: bool) -> bool:

@@ -22,6 +22,7 @@ from typing import Any
 
 from ...module_utils.images.build_contexts import ignore_file
 from ...module_utils.images.context_secrets import within
+from ...module_utils.images.dockerfile import may_read
 from ...module_utils.images.dockerignore import ignore_patterns, is_ignored
 from ...module_utils.model.api import Api
 from ...module_utils.model.findings import Finding, error, warning
@@ -93,16 +94,24 @@ class Build:
         `named` are the files that the stack reads, and `root` is the project's folder. Raises
         ValueError for an invalid .dockerignore.
         """
+        sent = self._sent(named)
+        top = root if self.context.is_relative_to(root) else self.context
+        return dict(sent[path] for path in kept_from_git(sent, top))
+
+    def unread(self, named: Sequence[EnvFile]) -> list[str]:
+        """Return the files that no stage reads. In the context, each edit would cause a build."""
+        paths = (relative for relative, _format in self._sent(named).values())
+        return [relative for relative in paths if not may_read(self._recipe, relative)]
+
+    def _sent(self, named: Sequence[EnvFile]) -> dict[Path, tuple[str, Format]]:
         formats = dict.fromkeys(self.env_paths, Format.DOTENV)
         formats |= {file.path: file.format for file in named}
-        sent = {
+        return {
             self.context / relative: (relative, kind)
             for path, kind in formats.items()
             for relative in within(str(self.context), [str(path)] if path.is_file() else [])
             if not (is_ignored(relative, self._patterns) or self._lists(relative))
         }
-        top = root if self.context.is_relative_to(root) else self.context
-        return dict(sent[path] for path in kept_from_git(sent, top))
 
     def _lists(self, relative: str) -> bool:
         """Return whether COPY, or an exception in .dockerignore, has a file's own name."""
@@ -310,8 +319,9 @@ def guarded(
         context = Path(os.path.normpath(stored.root / str(options.get("context", ""))))
         build = Build(service, context, options, as_mapping(services.get(service)))
         with suppress(ValueError):  # the build reports an invalid .dockerignore
-            if left_out := build.left_out(named, stored.root):
-                result[service] = {**options, "withheld": sorted(left_out)}
+            left_out = build.left_out(named, stored.root)
+            if withheld := {*left_out, *build.unread(named)}:
+                result[service] = {**options, "withheld": sorted(withheld)}
             for relative, kind in left_out.items():
                 findings += build.check(relative, kind, stored, is_used)
     return result, findings

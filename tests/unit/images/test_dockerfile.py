@@ -6,7 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.images.dockerfile import read
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.dockerfile import (
+    may_read,
+    read,
+)
 
 BASES: dict[str, tuple[str, dict[str, str], list[str]]] = {
     "plain": ("FROM python:3.13", {}, ["python:3.13"]),
@@ -70,3 +73,34 @@ def test_the_demo_dockerfiles_have_the_expected_base_and_arguments(folder: str) 
     found = read((Path(__file__).parents[3] / folder / "Dockerfile").read_text(), {})
     assert found.bases == ("docker.io/library/python:3.13-slim",)
     assert found.arguments == ("PYTHON_IMAGE", "VERSION")
+
+
+@pytest.mark.parametrize(
+    ("lines", "is_read"),
+    [
+        ("COPY app.py /app/", False),
+        ("COPY --chown=a:b *.py src .", False),
+        ('COPY [ "my app", "." ]', False),
+        ("COPY config/app.ini /", False),
+        ("COPY src /\nCOPY --link --from=build . .", False),
+        ("COPY src /\nRUN --mount=type=cache,target=/c --mount=from=build,target=/b make", False),
+        ("COPY . .", True),
+        ("ADD ./ /app", True),
+        ("COPY / /app", True),
+        ("COPY * /app/", True),
+        ("COPY src config/ /app/", True),
+        ("COPY ../config/.env* /", True),
+        ('COPY [ "config", "/app" ]', True),
+        ('COPY "config" /app', True),
+        ("COPY [c]onfig /app", True),
+        ("COPY --parents **/.env /", True),
+        ("COPY $FOLDER /app", True),
+        ("COPY . .\nFROM other\nCOPY src /", True),
+        ("COPY src /\nRUN --mount=target=/sources make", True),
+        ("COPY src /\nONBUILD COPY . .", True),
+        ("FROM node:onbuild\nCOPY src /", True),
+        ("EXPOSE 80", True),
+    ],
+)
+def test_a_file_counts_as_read_unless_no_stage_can_reach_it(lines, is_read):
+    assert may_read(f"FROM base\n{lines}\n", "config/.env") == is_read

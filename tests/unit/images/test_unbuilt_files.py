@@ -19,6 +19,7 @@ FILES = {
 }
 PASSED = {"env_file": ".env"}
 DATABASE = {"db": {"image": "postgres:17", "environment": {"KEY": "${STRIPE_KEY}"}}}
+ONLY_CODE = {"Dockerfile": "FROM a\nCOPY src /app"}
 SECRET = {"secrets/db": "made-up"}
 LOADS = "import dotenv\nkey = os.environ['STRIPE_KEY']\n"
 
@@ -29,9 +30,11 @@ CASES = {
     "listed by a wildcard": ({".dockerignore": "*\n!*"}, PASSED, {}, [], []),
     "copied by name": ({"Dockerfile": "FROM a\nCOPY .env ."}, {}, {}, [".env"], []),
     "in git": ({".gitignore": ""}, {}, {}, [".env"], []),
+    "in git, and not copied": ({".gitignore": ""} | ONLY_CODE, PASSED, {}, [], []),
+    "listed, and not copied": ({".dockerignore": "!.env"} | ONLY_CODE, {}, {}, [".env"], []),
     "not passed": ({}, {}, {}, [], ["error"]),
     "not needed": ({".dockerignore": ".env"}, {}, {}, [], []),
-    "not copied": ({"Dockerfile": "FROM a\nCOPY src /app"}, {}, {}, [], []),
+    "not copied": (ONLY_CODE, {}, {}, [], []),
     "mounted": ({}, {"volumes": ["./.env:/app/.env:ro"]}, {}, [], []),
     "for another service": ({}, {}, DATABASE, [], []),
     "for another service, and loaded": ({"app.py": LOADS}, {}, DATABASE, [], []),
