@@ -30,6 +30,8 @@ def is_ignored(path: str, patterns: Sequence[str]) -> bool:
     The last pattern that matches the path, or that has decided about a folder above it, counts.
     Raises ValueError for a pattern that Docker rejects too.
     """
+    if not _any_pattern(tuple(patterns)).fullmatch(path):
+        return False
     parts = path.split("/")
     decided: set[int] = set()
     ignored = False
@@ -43,6 +45,13 @@ def is_ignored(path: str, patterns: Sequence[str]) -> bool:
                 decided.add(number)
                 ignored = not exception
     return ignored
+
+
+@functools.cache
+def _any_pattern(patterns: tuple[str, ...]) -> re.Pattern[str]:
+    """Match the paths in or below any pattern. Most of a context's paths need no further test."""
+    expressions = (_expression(pattern.removeprefix("!")).pattern for pattern in patterns)
+    return re.compile(f"(?:{'|'.join(expressions)})(?:/.*)?", re.DOTALL)
 
 
 @functools.cache
