@@ -134,7 +134,7 @@ def test_a_stack_waits_for_the_edge_but_not_for_another_stacks_job(tmp_path, mon
         stage = Stage(folder, {**answers, f"{OURS}._job_absent": [({}, {})]})
         actions = stage.swarm / "plugins/action"
         real = (PROJECT / "plugins/action/_http_smoke.py").read_text()
-        stage._put(actions / "http_smoke.py", real + SMOKE)
+        stage._put(actions / "_http_smoke.py", real + SMOKE)
         for action in (actions / "stack_verdict.py", actions / "_release_step.py"):
             stage._put(action, action.read_text() + GATES)
         return stage
