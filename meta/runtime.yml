@@ -28,6 +28,8 @@ action_groups:
     - _registry_login_info
     - _registry_prune
     - _registry_refill
+    - _release_act
+    - _release_begin
     - _release_clean_up
     - _release_finish
     - _release_plan

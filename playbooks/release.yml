@@ -36,6 +36,14 @@
     images_bases: "{{ __inputs.bases | default({}) }}"
     images_expired: "{{ __inputs.expired | default([]) }}"
     images_build_missing: "{{ build | default(true) | bool }}"
+    images_stack: "{{ __stack }}"
+    # A dry run logs nobody in, and this manager may not have been logged in yet.
+    images_logins: "{{ __registries_tried if ansible_check_mode or not __inputs.needs_login else [__registry_login_wanted] + __registries.logins }}"
+    __registry_login_wanted:
+      address: "{{ __run.registry }}"
+      username: "{{ registry_user | default('swarm') }}"
+      password: "{{ registry_password if registry_password is defined
+        else lookup('monsterstack.swarm.credential', 'registry_password', folder=credentials_folder) if __run.managed_registry else '' }}"
     stack_name: "{{ __stack }}"
     stack_resolved_config: "{{ lookup('monsterstack.swarm._context', 'stack_config') }}"
     # The cluster's state is no part of the configuration.
@@ -46,19 +54,6 @@
     stack_secret_key: "{{ __secret_key }}"
     stack_smoke: "{{ __endpoint.smoke | combine({'nodes': __present}) }}"
     stack_canary: "{{ lookup('monsterstack.swarm._context', 'endpoint').canary if canary is defined else {} }}"
-    # Tasks of the role stack read these inputs, or the role release overrides them.
-    stack_cluster: "{{ stack_resolved_config.cluster }}"
-    stack_configs: "{{ stack_resolved_config.configs }}"
-    stack_document: "{{ stack_resolved_config.document }}"
-    stack_force: "{{ stack_resolved_config.force }}"
-    stack_images: "{{ stack_resolved_config.images }}"
-    stack_lint_rules: "{{ stack_resolved_config.lint_rules }}"
-    stack_nodes: "{{ stack_resolved_config.nodes }}"
-    stack_release_tag: "{{ stack_resolved_config.release_tag }}"
-    stack_secrets_kept: "{{ stack_resolved_config.secrets_kept }}"
-    stack_settings: "{{ stack_resolved_config.settings }}"
-    stack_tag_from: "{{ stack_resolved_config.tag_from }}"
-    stack_volumes: "{{ stack_resolved_config.volumes }}"
 
 # After every release, because any of them can bring the first schedule.
 - name: Set up the scheduled jobs

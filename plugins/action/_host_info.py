@@ -15,6 +15,7 @@ from ..module_utils.preflight import stack_facts
 from ..module_utils.preflight.stack_requests import Recording
 from ..plugin_utils.output.printing import refuse, say, told
 from ..plugin_utils.preflight.distributions import is_supported
+from ..plugin_utils.release import recordings
 from ..plugin_utils.runtime import node_cache
 from ..plugin_utils.runtime.left_out import Skipping
 from ..plugin_utils.runtime.tags import selects
@@ -67,6 +68,9 @@ class ActionModule(Skipping):
             result["os"]["supported"] = is_supported(result["os"])
         if sealed := result.pop("recording", None):
             result |= facts_of(envelope.unseal(sealed, key))
+            if args.get("releases"):
+                recordings.keep((task_vars or {})["inventory_hostname"], sealed)
+                result[recordings.FACT] = key
         return result
 
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import asdict, fields, replace
 from types import ModuleType
 from typing import Any
@@ -70,24 +70,24 @@ class ActionModule(_preflight_steps.ActionModule, _work_plan.ActionModule):
         self._fits: dict[str, Any] = {}
         self._images: list[newer_images.KeptImage] = []
         self._unusable: set[str] = set()
-        self._passes("release_settings")
-        for step in _preflight_steps.STEPS:
-            if step in PREPARING:
+        self._passes(self._release_settings)
+        for name, step in self._steps().items():
+            if name in PREPARING:
                 continue
-            if step in OF_EACH_STACK:
+            if name in OF_EACH_STACK:
                 self._for_each_stack(step)
-            elif not self._passes(step) and step in ("inputs", "plan"):
+            elif not self._passes(step) and name in ("inputs", "plan"):
                 break  # the later steps need their results
-            if step == "inventory":
-                self._for_each_stack("updates")
+            if name == "inventory":
+                self._for_each_stack(self._updates)
         findings = [finding.to_json() for finding in dict.fromkeys(self._findings)]
         return {"changed": False, "findings": findings, "images": list(map(asdict, self._images))}
 
-    def _for_each_stack(self, step: str) -> None:
+    def _for_each_stack(self, step: Callable[[], None]) -> None:
         whole = self._context
         for name in [name for name in whole.stacks if name not in self._unusable]:
             self._context, known = whole.beside(stack=name), len(self._findings)
-            if not self._passes(step) and step == "inventory":
+            if not self._passes(step) and step == self._inventory:
                 self._unusable.add(name)
             if fits := self._variables.pop("preflight_fits", None):
                 self._fits[name] = fits["services"]
@@ -99,14 +99,14 @@ class ActionModule(_preflight_steps.ActionModule, _work_plan.ActionModule):
             ]
         self._context = whole
 
-    def _passes(self, step: str) -> bool:
+    def _passes(self, step: Callable[[], None]) -> bool:
         known = len(self._findings)
         try:
-            getattr(self, f"_{step}")()
+            step()
         # The doctor is needed most when something is broken, and must still report the rest.
         except Exception as problem:
             text = problem.message if isinstance(problem, AnsibleError) else repr(problem)
-            name = "stack-files" if step == "inputs" else "inventory-variables"
+            name = "stack-files" if step == self._inputs else "inventory-variables"
             self._findings.append(error("preflight", " ".join(text.split()), "", name))
         return all(one.level != Level.ERROR for one in self._findings[known:])
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import datetime
 import os
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -34,10 +34,9 @@ from ..plugin_utils import _compat
 from ..plugin_utils.backup import rehearsal
 from ..plugin_utils.databases import postgres
 from ..plugin_utils.edge.names import EdgeNames
-from ..plugin_utils.images.early_build import EarlyBuild
 from ..plugin_utils.output import printing
 from ..plugin_utils.output.advice import as_typed
-from ..plugin_utils.preflight import early_inputs, env_choice, recoveries, replacements, stale_clone
+from ..plugin_utils.preflight import env_choice, recoveries, replacements, stale_clone
 from ..plugin_utils.preflight.context import OURS, Context, as_variable
 from ..plugin_utils.preflight.projects import Projects
 from ..plugin_utils.preflight.protections import Protections
@@ -48,22 +47,7 @@ from ..plugin_utils.runtime.tags import selects
 from ..plugin_utils.stackfile.selection import DefinitionError, definition_text
 from . import _cluster_plan, _credentials_plan, _preflight, _work_plan
 
-STEPS = (
-    "inputs",
-    "inventory",
-    "awake",
-    "hosts",
-    "plan",
-    "credentials",
-    "build",
-    "protections",
-    "work",
-    "groups",
-    "together",
-)
-SPEC: dict[str, Any] = {
-    "steps": {"type": "list", "elements": "str", "choices": list(STEPS), "required": True}
-}
+SPEC: dict[str, Any] = {"steps": {"type": "list", "elements": "str", "required": True}}
 
 
 class RejectedError(Exception):
@@ -79,6 +63,7 @@ class ActionModule(ActionBase):
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
+        steps = self._steps()
         _validation, args = self.validate_argument_spec(argument_spec=SPEC)
         self._context = Context(self._loader, self._templar, task_vars or {})
         self._variables: dict[str, Any] = {}
@@ -88,7 +73,7 @@ class ActionModule(ActionBase):
         try:
             for step in args["steps"]:
                 if not self._ended:
-                    getattr(self, f"_{step}")()
+                    steps[step]()
         except RejectedError as rejection:
             return {**rejection.args[0], "warnings": self._warnings}
         except (AnsibleOptionsError, DefinitionError, MissingReleaseError) as problem:
@@ -101,13 +86,28 @@ class ActionModule(ActionBase):
             return {**result, "stacks": self._context.stacks, "_ansible_no_log": True}
         return {**result, **self._result, "variables": {**self._variables, **self._snapshot()}}
 
+    def _steps(self) -> dict[str, Callable[[], None]]:
+        """Return the steps by name, in the order of a run."""
+        return {
+            "inputs": self._inputs,
+            "inventory": self._inventory,
+            "awake": self._awake,
+            "hosts": self._hosts,
+            "plan": self._plan,
+            "credentials": self._credentials,
+            "protections": self._protections,
+            "work": self._work,
+            "groups": self._groups,
+            "together": self._together,
+        }
+
     def _inputs(self) -> None:
         stacks, unanswered = env_choice.settled(self._display, self._context)
         if unanswered:
             raise RejectedError(printing.refuse(self, rejections("stack-files", unanswered)))
         stack_inputs.announce(self._display, stacks)
         self._register(preflight_inputs={"stacks": stacks})
-        # The lock has just read the running release, and nothing is built yet.
+        # A release knows the running commit by now, and has built nothing yet.
         if stale := stale_clone.check(self._display, self._context):
             raise RejectedError(printing.refuse(self, rejections(stale_clone.CHECK, stale)))
 
@@ -353,18 +353,6 @@ class ActionModule(ActionBase):
                 f"({outgoing[0]['file']}). To resume, run: ansible-playbook "
                 "playbooks/rotate_secrets.yml"
             )
-
-    def _build(self) -> None:
-        context = self._context
-        if not early_inputs.may_build(context, context.values["inventory_hostname"]):
-            return
-
-        def build() -> None:
-            if inputs := early_inputs.role_inputs(context):
-                templar = context.values.beside(**inputs).templar
-                _compat.run_action(self, f"{OURS}_images_supply", {"step": "early"}, templar)
-
-        EarlyBuild.of_run().start(build, _compat.controller_pid())
 
     def _protections(self) -> None:
         protections = Protections(self._loader, self._context)

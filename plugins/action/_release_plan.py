@@ -6,12 +6,14 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
+from contextlib import nullcontext
 from dataclasses import replace
 from functools import cached_property, partial
 from typing import Any
 
 from ..module_utils.engine import envelope
 from ..module_utils.engine.client import EngineError
+from ..module_utils.engine.stack_deploy import Deployment
 from ..module_utils.lint import readings
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.codec import decode, encode
@@ -21,7 +23,7 @@ from ..module_utils.records.history import given_sha256
 from ..module_utils.release import database_move
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import Purpose, ReleaseRequest, StackState
-from ..module_utils.release.manager_calls import Observation, ObserveCall, StageCall
+from ..module_utils.release.manager_calls import Observation, ObserveCall
 from ..module_utils.release.plan import (
     FILES,
     OBJECTS,
@@ -30,11 +32,12 @@ from ..module_utils.release.plan import (
     file_head,
     lint_options,
 )
+from ..module_utils.release.stage_call import StageCall
 from ..module_utils.stackfile import objects
 from ..module_utils.stackfile.compose_values import ComposeError
 from ..module_utils.stackfile.private_ports import declaring_text
 from ..plugin_utils.edge.secrets import with_host_names
-from ..plugin_utils.output import lint_report, printing
+from ..plugin_utils.output import lint_report, printing, progress
 from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.preflight.container_choice import protect_or_ask
 from ..plugin_utils.preflight.container_data import TO_SAVE, ContainerData, Mode
@@ -49,6 +52,7 @@ from ..plugin_utils.stackfile.documents import complete_stack
 from ..plugin_utils.stackfile.secret_values import secret_names
 
 TEMPLATE = "lookup('ansible.builtin.template', __stack_path, template_vars=__stack_variables)"
+PUSH_LOGIN = "images_push_login"
 SSH_PORTS = "stack_host_info.ssh.ports | default([], true)"
 # In a recovery the lint precedes the restore.
 UNRESTORED = {
@@ -68,8 +72,8 @@ class ModuleError(Exception):
 class ActionModule(StackAction):
     """Renders the stack file once, plans, lets the manager stage, and prints the plan."""
 
-    _wants_routes = False
-    _wants_scan = False
+    _observed: Observation | None = None  # the newest one
+    _pending: Sequence[Mapping[str, Any]] = ()  # built images that the registry lacks
     _writes: Sequence[Mapping[str, Any]] | None = None  # the manager's scan after the build
     _routes_before: Sequence[Mapping[str, Any]] = ()
 
@@ -78,20 +82,13 @@ class ActionModule(StackAction):
         if step in (OBJECTS, FILES, "inspected"):
             earlier = self.registered("stack_plan")
             return self._run_step(step, decode(ReleaseRequest, earlier["request"]), "", earlier)
-        config = self._inputs.config
         running = self._inputs.value("running")
         request = self._request(Purpose.EVALUATE if step == "render" else Purpose(step), running)
-        text = "" if config.recorded else declaring_text(self._render(request), config.public_ports)
+        text = self._text(request)
         if step == "render":
             return {"changed": False, "text": text, "_ansible_no_log": True}
-        if request.purpose is Purpose.EVALUATE:
-            if result := _plan_from_facts(request, text, running.get("standing")):
-                return result
-        else:
-            rules = {"strict": False, "ignore": {}, **config.lint_rules}
-            if findings := check_lint("lint", rules):
-                return printing.refuse(self, [str(finding) for finding in findings])
-        return self._run_step(step, request, text, {})
+        standing = running.get("standing") if request.purpose is Purpose.EVALUATE else None
+        return _plan_from_facts(request, text, standing) or self._run_step(step, request, text, {})
 
     @cached_property
     def _inputs(self) -> RoleInputs:
@@ -127,6 +124,11 @@ class ActionModule(StackAction):
             releases_kept=inputs.number("releases_kept"),
         )
 
+    def _text(self, request: ReleaseRequest) -> str:
+        """Return the stack file. A recorded release has none yet."""
+        config = request.config
+        return "" if config.recorded else declaring_text(self._render(request), config.public_ports)
+
     def _render(self, request: ReleaseRequest) -> str:
         config = self._inputs.config
         if config.document:
@@ -156,7 +158,7 @@ class ActionModule(StackAction):
         self, step: str, request: ReleaseRequest, text: str, earlier: Mapping[str, Any]
     ) -> dict[str, Any]:
         """Return the task's result. `earlier` is the result of the previous step."""
-        request = decode(ReleaseRequest, _plain(encode(request)))
+        request = plain_request(request)
         try:
             if step in (OBJECTS, FILES):
                 call = self._stage_call(request, decode(Comparison, earlier), [step])
@@ -173,10 +175,12 @@ class ActionModule(StackAction):
     def _plan(
         self, request: ReleaseRequest, text: str, earlier: Mapping[str, Any]
     ) -> dict[str, Any]:
-        manager = RemoteManager(partial(self._observe, request.config.name))
-        # The first observation also notes how the routes respond, before a job changes anything.
-        self._wants_routes = compares_routes(request) and not earlier
-        self._wants_scan = request.purpose is Purpose.RELEASE
+        rules = {"strict": False, "ignore": {}, **request.config.lint_rules}
+        if request.purpose is not Purpose.EVALUATE and (findings := check_lint("lint", rules)):
+            return printing.refuse(self, [str(finding) for finding in findings])
+        manager = RemoteManager(partial(self._observe, request))
+        if self._observed:
+            manager.learn(self._observed)
         known = _plain(self._lint_options(request))
         planner = Planner(manager, request, known)
         if earlier:
@@ -195,8 +199,13 @@ class ActionModule(StackAction):
             return at_risk
         if at_risk.get(TO_SAVE) or request.config.name in self._restored:
             plan = replace(plan, prepare=replace(plan.prepare, prepares=True))
+        if OBJECTS in plan.deploy.parts:
+            wanted = self._stage_call(request, planned.comparison, [OBJECTS])
+            if not wanted.without_existing(manager).has_work:
+                plan = replace(plan, deploy=replace(plan.deploy, parts=[FILES]))
         call = self._stage_call(request, planned.comparison, plan.prepare.staged)
-        staged = self._stage(call.without_existing(manager))
+        pending = earlier.get("pending", self._pending)
+        staged = self._stage(call.without_existing(manager), pending if plan.pushes_first else ())
         if lint := _plain(planned.lint):
             options = lint_options(request, planned.comparison)
             options["report"] = self._inputs.value("lint_report")
@@ -212,6 +221,7 @@ class ActionModule(StackAction):
         changed = staged or (request.dry and releases and plan.changes)
         found = _plain(planned.summary | encode(planned.comparison))
         found |= {"routes_before": self._routes_before} if self._routes_before else {}
+        found["pending"] = [] if plan.pushes_first else pending
         found["environment"] = node_cache.environment(self)
         return _result({**earlier, **found, **at_risk}, request, plan, changed)
 
@@ -229,32 +239,60 @@ class ActionModule(StackAction):
             return data.protect(tasks, Mode.SAVE)
         return protect_or_ask(self, self.variables, data, tasks, compared)
 
-    def _call_module(self, **call: Any) -> dict[str, Any]:
-        result = self.call(call=call)
+    def _observe(self, request: ReleaseRequest, questions: ObserveCall) -> Observation:
+        call = self._observe_call(request, questions)
+        result = self.call("monsterstack.swarm._release_plan", call=call)
         if result.get("failed"):
             raise ModuleError(result)
-        return result
+        return self._read_observation(result, call["key"])
 
-    def _observe(self, stack: str, call: ObserveCall) -> Observation:
-        key, routes, self._wants_routes = envelope.new_key(), self._wants_routes, False
-        wanted = {"routes": routes, "scan": self._wants_scan}
-        result = self._call_module(stack=stack, observe=encode(call), key=key, **wanted)
-        self._wants_scan, self._writes = False, result.get("writes", self._writes)
+    def _observe_call(self, request: ReleaseRequest, questions: ObserveCall) -> dict[str, Any]:
+        """Return the options of observing.observe."""
+        is_first, is_continued = not self._observed, self._task.args.get("step") == "inspected"
+        return {
+            "stack": request.config.name,
+            "observe": encode(questions),
+            "key": envelope.new_key(),
+            # The routes' responses are noted once, before a job changes anything.
+            "routes": is_first and not is_continued and compares_routes(request),
+            "scan": is_first and request.purpose is Purpose.RELEASE,
+        }
+
+    def _read_observation(self, result: Mapping[str, Any], key: str) -> Observation:
+        self._writes = result.get("writes", self._writes)
         self._routes_before = result.get("routes") or self._routes_before
-        return Observation(**envelope.unseal(result["sealed"], key))
+        self._observed = Observation(**envelope.unseal(result["sealed"], key))
+        return self._observed
 
     def _digest_of(self, image: str) -> str:
         """Resolve an image as the edge's release does, with the manager's login."""
         result = self.call("monsterstack.swarm._image_info", references=[image])
         return "" if result.get("failed") else str(result["images"][0]["digest"] or "")
 
-    def _stage(self, call: StageCall) -> bool:
+    def _stage(self, stage: StageCall, pending: Sequence[Mapping[str, Any]] = ()) -> bool:
         """Return whether the manager changed anything."""
-        if not call.has_work:
+        if not (stage.has_work or pending):
             return False
-        if node_cache.environment(self):
-            call.cache = {node_cache.FOLDER: node_cache.SOURCE}
-        return bool(self._call_module(stack=call.stack, stage=encode(call))["changed"])
+        result = self._act(stage, pending)
+        if result.get("failed"):
+            raise ModuleError(result)
+        return bool(result["changed"])
+
+    def _act(
+        self,
+        stage: StageCall,
+        pending: Sequence[Mapping[str, Any]],
+        deployment: Deployment | None = None,
+    ) -> dict[str, Any]:
+        """Push the `pending` images, stage and deploy, in one call."""
+        call = {
+            "stage": encode(stage),
+            "pending": list(pending),
+            "push_login": self._templar.template(self.variables[PUSH_LOGIN]) if pending else {},
+            "deployment": encode(deployment) if deployment else None,
+        }
+        with progress.following(self, self.variables) if pending else nullcontext():
+            return self.call("monsterstack.swarm._release_act", call=call)
 
     def _stage_call(
         self, request: ReleaseRequest, compared: Comparison, parts: Sequence[str]
@@ -262,6 +300,8 @@ class ActionModule(StackAction):
         config = request.config
         names = {"secret": request.secret_names, "config": request.config_names}
         call = StageCall(config.name, config.encryption, names)
+        if node_cache.environment(self):
+            call.cache = {node_cache.FOLDER: node_cache.SOURCE}
         if OBJECTS in parts:
             call.networks, call.contents = config.networks, self._contents(request)
         if FILES in parts:
@@ -314,12 +354,17 @@ class ActionModule(StackAction):
         """Return the secrets and configs to store. Secrets that Swarm has already are not sent."""
         missing = request.missing_secrets
         secrets = self._inputs.secrets if missing else {}
-        configs = {} if request.config.recorded else self._inputs.config.configs
+        configs = self._inputs.config.configs if request.config_names else {}
+        configs = {} if request.config.recorded else configs
         stored = {name: _content(secrets[name]) for name in secrets if name in missing}
         return {
-            "secret": with_host_names(self._inputs, stored),
+            "secret": with_host_names(self._inputs, stored) if stored else {},
             "config": {name: _content(value) for name, value in configs.items()},
         }
+
+
+def plain_request(request: ReleaseRequest) -> ReleaseRequest:
+    return decode(ReleaseRequest, _plain(encode(request)))
 
 
 def _plain(value: Any) -> Any:

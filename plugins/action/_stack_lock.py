@@ -14,8 +14,6 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.errors import AnsibleActionFail
-
 from ..module_utils.engine import envelope, lock
 from ..module_utils.records import history
 from ..module_utils.records.migration import read_migrated
@@ -23,7 +21,6 @@ from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.output import printing
 from ..plugin_utils.release.run_locks import OwnedAction, RunLocks
 from ..plugin_utils.runtime import node_cache
-from ..plugin_utils.runtime.outliving import run_module
 
 # The range of seconds between attempts. It is random so that two waiting runs stop colliding.
 PAUSE = (3.0, 6.0)
@@ -90,7 +87,7 @@ class ActionModule(OwnedAction):
             announced = True
             time.sleep(min(random.uniform(*PAUSE), max(0.0, deadline - time.monotonic())))
         if result["held"]:
-            self._hold(args, name, task_vars)
+            self._run_locks.hold(name, self, task_vars)
         worked = announced or bool(result.get("recovered"))
         return {**result, "waited": waited, "others_worked": worked}
 
@@ -129,27 +126,6 @@ class ActionModule(OwnedAction):
             if why:
                 dead[other["id"]] = why
         return dead
-
-    def _hold(self, args: dict[str, Any], name: str, task_vars: dict[str, Any] | None) -> None:
-        """Let the lock be renewed through this task's host until the run is over."""
-        owner = args["owner"]
-
-        def renew() -> list[str]:
-            result = run_module(self, {"state": "renewed", "owner": owner}, task_vars)
-            if "names" not in result:
-                raise AnsibleActionFail(str(result.get("msg")))
-            return list(result["names"])
-
-        def give_back(lock_name: str) -> None:
-            asked: dict[str, Any] = {"state": "released", "owner": owner}
-            if lock_name == lock.CLUSTER:
-                asked["scope"] = "cluster"
-            else:
-                asked["stack"] = lock_name.removesuffix("_lock")
-            run_module(self, asked, task_vars)
-
-        self._run_locks.taken(name)
-        self._run_locks.start_keeper(renew, give_back)
 
     def _release(
         self, args: dict[str, Any], name: str, task_vars: dict[str, Any] | None

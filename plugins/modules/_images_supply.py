@@ -19,15 +19,10 @@ options:
     description:
       - With C(images_builder), V(resolve) returns no RV(resolved) if an image must be built. Then
         V(build) runs on that host, and V(push) on the first one.
-      - V(early) only builds the changed sources, for a later V(resolve) of the same run.
       - V(forget) removes the contexts of C(images_stack).
     type: str
-    choices: [early, resolve, build, push, forget]
+    choices: [resolve, build, push, forget]
     default: resolve
-  if_logged_in:
-    description: Do nothing, and return no RV(resolved), unless the host has C(images_logins).
-    type: bool
-    default: false
   order:
     description: Filled in by the action plugin. The masked C(Order).
     type: str
@@ -55,63 +50,28 @@ sent:
   type: int
 """
 
-import base64
-import io
-import os
-from contextlib import ExitStack, suppress
-from dataclasses import asdict, replace
-from functools import partial
-from typing import IO
-
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.common.validation import check_type_path
 
-from ..module_utils.engine import envelope
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.images.docker_config import other_login
-from ..module_utils.images.lookup import Registries
-from ..module_utils.images.supply import Supply
-from ..module_utils.images.supply_order import Order
+from ..module_utils.engine.client import ENGINE_OPTIONS, EngineError
+from ..module_utils.images import order_options
+
+STEPS = ["resolve", "build", "push", "forget"]
 
 
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
-            "step": {
-                "type": "str",
-                "choices": ["early", "resolve", "build", "push", "forget"],
-                "default": "resolve",
-            },
-            "if_logged_in": {"type": "bool", "default": False},
-            "order": {"type": "str", "no_log": True},
-            "key": {"type": "str", "no_log": True},
-            "changes": {"type": "str", "no_log": True},
-            "archive": {"type": "path"},
+            "step": {"type": "str", "choices": STEPS, "default": "resolve"},
+            **order_options.ORDER_OPTIONS,
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,
     )
-    params = module.params
-    order = Order.from_json(envelope.unseal(params["order"], params["key"]))
-    order = replace(order, folder=check_type_path(order.folder))
     try:
-        with ExitStack() as opened:
-            archive: IO[bytes] | None = None
-            if params["archive"]:
-                archive = opened.enter_context(open(params["archive"], "rb"))
-                # An interrupted controller would leave the file behind.
-                with suppress(PermissionError):
-                    os.unlink(params["archive"])
-            elif params["changes"]:
-                archive = io.BytesIO(base64.b64decode(params["changes"]))
-            registries = Registries(module, Engine(params["docker_host"]), order.logins)
-            pushing = partial(other_login, module, order.push_login)
-            outcome = Supply(order, params["docker_host"], registries, pushing).run(archive)
+        outcome = order_options.carry_out(module)
     except (EngineError, OSError, ValueError) as error:
         module.fail_json(msg=str(error))
-    # One key must not mask two texts.
-    sealed = envelope.seal(asdict(outcome), params["key"][::-1])
-    module.exit_json(changed=outcome.pushed, sealed=sealed)
+    module.exit_json(changed=outcome.pushed, outcome=order_options.sealed(module, outcome))
 
 
 if __name__ == "__main__":

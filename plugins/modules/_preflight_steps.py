@@ -11,7 +11,7 @@ description:
   - Reads the inventory, the extra variables and the role's inputs, and passes them to
     C(_preflight), C(_cluster_plan),
     C(_credentials_plan) and C(_work_plan).
-  - Runs on the controller. Only the step V(build) contacts a host.
+  - Runs on the controller.
 extends_documentation_fragment:
   - monsterstack.swarm.private
 options:
@@ -21,23 +21,10 @@ options:
       - V(inputs) resolves the stacks. V(inventory), V(hosts) and V(together) validate.
       - V(awake) skips the rest if an engine has to be started or unlocked first.
       - V(plan), V(credentials) and V(work) call the modules of these names.
-      - V(build) starts to build a deploy's changed sources in the background.
       - V(protections) rejects what an older checkout would end or weaken.
       - V(groups) decides which hosts the later plays have.
     type: list
     elements: str
-    choices:
-      - inputs
-      - inventory
-      - awake
-      - hosts
-      - plan
-      - credentials
-      - build
-      - protections
-      - work
-      - groups
-      - together
     required: true
 """
 

@@ -9,7 +9,8 @@ module: _release_plan
 short_description: "[PRIVATE] Plan, lint and stage a release"
 description:
   - Its action plugin reads the inputs of the role C(stack), renders the stack file, decides the
-    plan, and prints or rejects it. The module only observes the manager and stages.
+    plan, and prints or rejects it. The module only observes the manager, and C(_release_act)
+    stages.
   - In check mode it stages nothing.
 extends_documentation_fragment:
   - monsterstack.swarm.private
@@ -42,44 +43,13 @@ work:
   type: dict
 """
 
-from contextlib import suppress
-from dataclasses import asdict
-from typing import Any
-
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.edge.route_requests import request_before
-from ..module_utils.engine import envelope
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.engine.manager_tools import Tools
-from ..module_utils.engine.transient import retried
-from ..module_utils.model.codec import encode
-from ..module_utils.release.manager_calls import ObserveCall, StageCall
+from ..module_utils.comparison.observing import observe
+from ..module_utils.engine.client import ENGINE_OPTIONS, EngineError
 from ..module_utils.stackfile.compose_values import ComposeError
-from ..module_utils.volumes.container_writes import SCAN_SECONDS, ScanError, Scanner
 
 STEPS = ["release", "lint", "evaluate", "render", "inspected", "objects", "files"]
-
-
-def run(module: AnsibleModule, call: dict[str, Any]) -> dict[str, Any]:
-    """Stage or observe, and return the module's result."""
-    engine = Engine(module.params["docker_host"])
-    if "stage" in call:
-        return {"changed": retried(lambda: StageCall(**call["stage"]).run(engine))}
-    observe = ObserveCall(**call["observe"])
-    docker = module.get_bin_path("docker", required=True) if observe.tool_calls else ""
-    # The routes come first, so that a slow page does not age the observation.
-    routes = request_before(engine, call["stack"]) if call.get("routes") else []
-    scan = rescan(engine, call["stack"]) if call.get("scan") else {}
-    sealed = envelope.seal(vars(observe.run(engine, Tools(engine, docker))), call["key"])
-    return {"changed": False, "sealed": sealed, "routes": list(map(encode, routes)), **scan}
-
-
-def rescan(engine: Engine, stack: str) -> dict[str, Any]:
-    """Find what this node's tasks have written by the end of the build; else preflight's holds."""
-    with suppress(ScanError):
-        return {"writes": list(map(asdict, Scanner.of(engine).tasks(SCAN_SECONDS, [stack])))}
-    return {}
 
 
 def main() -> None:
@@ -94,13 +64,10 @@ def main() -> None:
     )
     # No result may repeat the secrets in `call`, and no_log would also mask the stack file.
     call = module.params.pop("call")
-    what = f"the stack {call['stack']}"
     try:
-        module.exit_json(**run(module, call))
+        module.exit_json(**observe(module, call))
     except (EngineError, ComposeError) as error:
-        module.fail_json(msg=f"{what}: {error}")
-    except OSError as error:
-        module.fail_json(msg=f"{what}: {error.filename} cannot be written: {error.strerror}")
+        module.fail_json(msg=f"the stack {call['stack']}: {error}")
 
 
 if __name__ == "__main__":

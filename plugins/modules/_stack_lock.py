@@ -115,19 +115,19 @@ def take_lock(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     """
     stack, owner = wanted(module), module.params["owner"]
     recovered: list[dict[str, Any]] = []
-    made = not module.check_mode and create(engine, stack, owner)
+    made = not module.check_mode and lock.create(engine, stack, owner)
     others, over = find_conflicts(module, engine, stack, owner)
     if over and not module.check_mode:
         for stale in over:
             lock.remove(engine, stale.id)
         recovered = [one.describe(time.time()) for one in over if one.id not in replaced(module)]
-        made = create(engine, stack, owner) or made
+        made = lock.create(engine, stack, owner) or made
         others, _over = find_conflicts(module, engine, stack, owner, watch=0)
     if others and made:
         lock.give_back(engine, stack, owner)
     missing = not (others or made or module.check_mode or is_held(engine, stack, owner))
     # Either the owner released the lock between the two requests, or the config is not a lock.
-    if missing and not create(engine, stack, owner):
+    if missing and not lock.create(engine, stack, owner):
         name = lock.config_name(stack)
         raise LockError(
             f"the Swarm config {name} is not a lock of this collection, and a lock needs its "
@@ -172,17 +172,6 @@ def not_renewed(engine: Engine, locks: Sequence[lock.Lock], seconds: float) -> l
         now = {one.id: one.version for one in lock.find_all(engine)}
         left = [one for one in left if now.get(one.id) == one.version]
     return left
-
-
-def create(engine: Engine, stack: str | None, owner: dict[str, Any]) -> bool:
-    """Create the lock, and return False if its name is already taken."""
-    try:
-        engine.post("/configs/create", lock.new_config(stack, owner))
-    except EngineError as error:
-        if error.status == 409:
-            return False
-        raise
-    return True
 
 
 def is_held(engine: Engine, stack: str | None, owner: dict[str, Any]) -> bool:

@@ -12,7 +12,10 @@ import json
 import os
 from pathlib import Path
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
+    Engine,
+    EngineError,
+)
 
 RELEASE, SECRETS = "monsterstack.swarm._stack_release", "monsterstack.swarm._stack_secrets"
 FOLDER = Path(os.environ["STAND_INS"])
@@ -52,6 +55,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import clu
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import codec
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import outage
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import pipelines
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.run_locks import RunLocks
 
 
 def compare_arguments(options, *_more):
@@ -86,6 +90,7 @@ stand_in(
 # The plan has the holds that a test expects in the first call of _stack_hold.
 HOLDS = TABLE.get("monsterstack.swarm._stack_hold", [[{}]])[0][0].get("holds", {})
 outage.read = lambda *_args: outage.OutagePlan({n: outage.Hold(**h) for n, h in HOLDS.items()})
+RunLocks.hold = lambda *_args: None  # its helper process would ask this computer's engine
 if RELEASE in TABLE:
     RemoteManager.get = lambda *_args, **_query: []
 """
@@ -129,6 +134,10 @@ if RELEASE in TABLE:
     # Neither this computer's Docker client nor its engine is asked.
     AnsibleModule.get_bin_path = lambda *_args, **_more: "docker"
     Engine.raw = None
+    from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import observing
+
+    observing.request_before = lambda *_args: []
+    observing._rescan = lambda *_args: {}
     staging.create_networks = lambda *_args: []
 """
 # A step's deployment and its wait answer as docker_stack and stack_verdict do.
@@ -155,6 +164,38 @@ stack_deploy.Deployment._attempt = attempt
 early_steps._Runner.wait = wait
 early_steps.leftover_job.remove = lambda *_args: []
 """
+# A module that supplies images takes its look-ups from the answers for _image_info. The manager is
+# logged in if the answer for docker_login has `is_stored`.
+LOOK_UP = """
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.lookup import Registries
+
+
+def look_up(_self, images, list_tags=False, new=()):
+    given = {"images": images, "list_tags": list_tags, "logins": []}
+    return answer("monsterstack.swarm._image_info", given)["images"] if images else []
+
+
+Registries.look_up = look_up
+LOGIN = TABLE.get("community.docker.docker_login", [[0, dict()]])[0][1]
+Registries.is_stored = lambda *_args: LOGIN.get("is_stored", False)
+"""
+# The lock's answer has the stack's `fingerprint`, and `others` if another run holds it.
+BEGINNING = f"""{LOOK_UP}
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import manager_calls
+
+LOCK = "monsterstack.swarm._stack_lock"
+
+
+def try_lock(_engine, stack, _owner):
+    return not answer(LOCK, dict(stack=stack, state="tried")).get("others")
+
+
+def fingerprint(*_args):
+    return TABLE[LOCK][0][1].get("fingerprint")
+
+
+manager_calls.ObserveCall.run = lambda *_args: manager_calls.Observation(dict(), dict(), 0)
+"""
 START = 'if __name__ == "__main__":'
 
 
@@ -164,10 +205,9 @@ def merged_calls(project, answers):
         return {}
     action = "plugins/action/_release_plan.py"
     texts = {action: (project / action).read_text(encoding="utf-8") + SHARED + ON_THE_CONTROLLER}
-    for module in ("plugins/modules/_release_plan.py", "plugins/modules/_release_finish.py"):
+    additions = {"plan": "", "finish": "", "begin": BEGINNING, "step": IN_A_STEP, "act": IN_A_STEP}
+    for name, addition in additions.items():
+        module = f"plugins/modules/_release_{name}.py"
         text = (project / module).read_text(encoding="utf-8")
-        texts[module] = text.replace(START, f"{SHARED}{ON_THE_MANAGER}\n{START}")
-    step = "plugins/modules/_release_step.py"
-    text = (project / step).read_text(encoding="utf-8")
-    texts[step] = text.replace(START, f"{SHARED}{ON_THE_MANAGER}{IN_A_STEP}\n{START}")
+        texts[module] = text.replace(START, f"{SHARED}{ON_THE_MANAGER}{addition}\n{START}")
     return texts

@@ -16,7 +16,7 @@ from typing import Any
 
 import yaml
 
-from tests.unit.merged_calls import SHARED, START, merged_calls
+from tests.unit.merged_calls import LOOK_UP, SHARED, START, merged_calls
 
 PROJECT = Path(__file__).resolve().parents[2]
 OURS = "monsterstack.swarm"
@@ -62,16 +62,6 @@ class ActionModule(ActionBase):
         with (folder / "calls").open("a") as file:
             file.write(json.dumps(call, default=str) + "\\n")
         return {"changed": False, **answer}
-"""
-# The module _images_supply takes its look-ups from the answers for image_info.
-LOOK_UP = """
-def look_up(_self, images, list_tags=False):
-    given = {"images": images, "list_tags": list_tags, "logins": []}
-    return answer("monsterstack.swarm._image_info", given)["images"] if images else []
-
-
-Registries.look_up = look_up
-Registries.is_stored = lambda *_args: False
 """
 
 

@@ -1,6 +1,7 @@
 """The builder keeps a context between deploys, and loses nothing by that."""
 
 import random
+import re
 
 import pytest
 
@@ -34,7 +35,7 @@ def test_an_edit_sends_only_itself_and_a_damaged_copy_is_repaired(site):
     assert site.node.run(f"stat -c %z {COPY}assets.bin") == written
     logged = site.node.run("journalctl --grep=^Invoked")
     assert "docker_login" in logged
-    assert "_images_supply" not in logged
+    assert not re.search("_images_supply|_release_begin|_release_act", logged)
 
 
 def test_a_build_without_enough_memory_fails_and_no_task_is_lost(site):

@@ -363,6 +363,17 @@ def find_all(engine: Any) -> list[Lock]:
     return sorted((from_config(config) for config in found), key=lambda lock: lock.name)
 
 
+def create(engine: Any, stack: str | None, owner: Mapping[str, Any]) -> bool:
+    """Create the lock, and return False if its name is already taken."""
+    try:
+        engine.post("/configs/create", new_config(stack, owner))
+    except EngineError as error:
+        if error.status == 409:
+            return False
+        raise
+    return True
+
+
 def give_back(engine: Any, stack: str | None, owner: Mapping[str, Any]) -> bool:
     """Release the lock if `owner` holds it, and return whether it did."""
     name = config_name(stack)

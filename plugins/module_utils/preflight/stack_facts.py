@@ -28,6 +28,7 @@ from ..rollout.ports import published
 from ..stackfile import schedule
 from ..volumes import lost_data
 from ..volumes.container_data import disposable_paths
+from .fingerprint import fingerprint
 from .stack_requests import records_filter
 
 
@@ -85,6 +86,7 @@ def _summarise_releases(
         **history.summary(records, running, secrets),
         "standing": standing(engine, stack, records, running, names),
         # Each node may have to run these images later.
+        "fingerprint": fingerprint(engine, stack),
         "standby": standby.by_hostname(records, nodes, tasks),
     }
 

@@ -1,22 +1,28 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The two calls of the module _release_plan. They are never registered or logged."""
+"""The questions of a plan, and the manager's answers. They are never registered or logged."""
 
 from __future__ import annotations
 
+import hashlib
 import json
 import time
-from dataclasses import dataclass, field, replace
-from pathlib import Path
+from collections.abc import Iterable
+from dataclasses import dataclass
 from typing import Any
 
-from ..engine import observation, private_files, startup_file
+from ..engine import observation
 from ..engine.client import Engine
 from ..engine.manager_tools import Tools
-from . import staging
+from ..model.api import Api
 
 # The lint needs only their names, and their data are the files and records of all stacks.
 ALL_CONFIGS = observation.request("/configs")
+
+
+def placeholder(image: Api) -> str:
+    """Return what stands for the digest of {name, tag} until the manager has looked it up."""
+    return "sha256:" + hashlib.sha256(f"{image['name']}:{image['tag']}".encode()).hexdigest()
 
 
 @dataclass(frozen=True)
@@ -35,6 +41,13 @@ class ObserveCall:
     tool_calls: list[str]
     requests: list[str]
 
+    def with_digests(self, images: Iterable[Api]) -> ObserveCall:
+        """Replace the placeholders of these results of a look-up."""
+        text = json.dumps([self.tool_calls, self.requests])
+        for image in images:
+            text = text.replace(placeholder(image), image["digest"])
+        return ObserveCall(*json.loads(text))
+
     def run(self, engine: Engine, tools: Tools) -> Observation:
         """Run the tools, then send the requests. Raises ComposeError and EngineError."""
         results, responses = {}, {}
@@ -49,44 +62,3 @@ class ObserveCall:
                 names = [config["Spec"]["Name"] for config in json.loads(response["text"])]
                 response["text"] = json.dumps([{"Spec": {"Name": one}} for one in names])
         return Observation(results, responses, time.time())
-
-
-@dataclass
-class StageCall:
-    """What must exist before a deployment. `names` and `contents` are by kind and short name."""
-
-    stack: str
-    encryption: bool
-    names: dict[str, dict[str, str]]
-    networks: list[str] = field(default_factory=list)
-    contents: dict[str, dict[str, Any]] = field(default_factory=dict, repr=False)
-    files: dict[str, str] = field(default_factory=dict, repr=False)  # texts by path
-    cache: dict[str, str] = field(default_factory=dict, repr=False)  # startup files by folder
-
-    @property
-    def has_work(self) -> bool:
-        return bool(self.networks or any(self.contents.values()) or self.files)
-
-    def without_existing(self, engine: Engine) -> StageCall:
-        """Leave out the networks and configs that Swarm has, which may save the whole call."""
-        if not (self.networks or self.contents.get("config")):
-            return self
-        networks = {network["Name"] for network in engine.get("/networks")}
-        stored = {config["Spec"]["Name"] for config in engine.get("/configs")}
-        names, given = self.names["config"], self.contents.get("config", {})
-        configs = {name: given[name] for name in given if names[name] not in stored}
-        missing = [name for name in self.networks if name not in networks]
-        return replace(self, networks=missing, contents={**self.contents, "config": configs})
-
-    def run(self, engine: Engine) -> bool:
-        """Do the work, and return whether there was any. Raises EngineError and OSError."""
-        done: list[object] = []
-        if self.networks:
-            done += staging.create_networks(engine, self.networks, self.encryption)
-        for kind, contents in self.contents.items():
-            if contents:
-                done += staging.create_objects(engine, self.stack, kind, self.names[kind], contents)
-        done += [private_files.ensure(Path(path), text) for path, text in self.files.items()]
-        for folder, source in self.cache.items():
-            startup_file.install(Path(folder), source)
-        return any(done)

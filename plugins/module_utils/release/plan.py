@@ -12,6 +12,7 @@ from ansible.module_utils.common.dict_transformations import dict_merge
 from ..model.held import Hold
 from ..stackfile import compose, relay, route_labels, routes
 from . import database_move, halt, replaced_tasks
+from .changes import is_ordinary
 from .comparison import Comparison
 from .config import Purpose, RecordId, ReleaseRequest
 from .database_move import Move
@@ -94,6 +95,8 @@ class Deploy:
     obstacles: dict[str, Any]
     file: str
     registry_auth: bool
+    in_place: bool = False  # only images and values change, so _release_act deploys
+    parts: list[str] = field(default_factory=list)  # its call stages these first
 
 
 @dataclass(frozen=True)
@@ -123,7 +126,7 @@ class Finish:
 
 @dataclass(frozen=True)
 class ReleasePlan:
-    """The work of one release, with the phases in the order of roles/stack/tasks/main.yml."""
+    """The work of one release, with the phases in the order of roles/stack/tasks/rollout.yml."""
 
     stack: str
     tag: str
@@ -141,6 +144,12 @@ class ReleasePlan:
     deploy: Deploy
     verify: Verify
     finish: Finish
+
+    @property
+    def pushes_first(self) -> bool:
+        """Whether new images are pushed once the plan is accepted, and not with the deployment."""
+        is_accepted = not (self.rejections or self.inspect.lints)
+        return is_accepted and (self.prepare.prepares or not self.deploy.in_place)
 
     @classmethod
     def of(
@@ -165,6 +174,9 @@ class ReleasePlan:
         deploys = acts and needed
         inspect = Inspect() if lint else Inspect.of(request, comparison)
         phases = _Phases(request, comparison, deploys, outage.holds if outage else {})
+        parts = [OBJECTS, FILES] if acts and changes else []
+        prepare = phases.prepare(parts, inspect, lint)
+        left = [part for part in parts if part not in prepare.staged + prepare.postponed]
         return cls(
             stack=config.name,
             tag=config.tag,
@@ -177,8 +189,8 @@ class ReleasePlan:
             rejections=rejections,
             hooks=phases.hooks,
             inspect=inspect,
-            prepare=phases.prepare([OBJECTS, FILES] if acts and changes else [], inspect, lint),
-            deploy=phases.deploy(),
+            prepare=prepare,
+            deploy=phases.deploy(left),
             verify=phases.verify(),
             finish=phases.finish(),
         )
@@ -196,6 +208,8 @@ class _Phases:
         self.holds = holds if deploys else {}
         self.move = next(iter(_moves(request, comparison)), None) if deploys else None
         self.paced = deploys and comparison.pace is not None
+        is_plain = deploys and not (self.obstacles or self.move)
+        self.in_place = is_plain and all(map(is_ordinary, comparison.plan.values()))
 
     def prepare(self, parts: list[str], inspect: Inspect, lint: LintResult | None) -> Prepare:
         planned = self.comparison.steps if self.deploys else []
@@ -213,17 +227,20 @@ class _Phases:
         databases = (self.deploys or repairs) and bool(config.databases) and not config.recorded
         # Many applications migrate when they start, without a job.
         migrates = databases and self.deploys
+        has_early_work = bool(steps or data or leftovers or databases)
+        if self.in_place:
+            parts = parts[:1] if has_early_work else []
         if inspect.lints or "before" in self.hooks:
             staged = []
         else:
-            staged = parts[:1] if steps or data or leftovers or databases else parts
+            staged = parts[:1] if has_early_work else parts
         workers = replaced_tasks.restarted(self.comparison) if self.deploys else []
         return Prepare(
             workers=workers,
             prepares=inspect.inspects
             or bool(self.hooks or self.holds or config.kept or workers)
             or staged != parts
-            or databases,
+            or has_early_work,
             staged=staged,
             postponed=parts[len(staged) :],
             data=data,
@@ -240,7 +257,7 @@ class _Phases:
         routed, running = self.request.config.cluster.get("routes"), self.request.state.running
         return database_move.ordered(move, self.comparison.compose, steps, routed or (), running)
 
-    def deploy(self) -> Deploy:
+    def deploy(self, parts: list[str]) -> Deploy:
         request, comparison = self.request, self.comparison
         changes = comparison.plan if self.deploys else {}
         relabelled = [name for name, change in changes.items() if change.get("unjudged")]
@@ -254,6 +271,8 @@ class _Phases:
             file=f"{request.folder}/{name}",
             # A service that gets a login gets new tasks, even if nothing else of it changes.
             registry_auth=bool({"*", *comparison.registries} & set(request.config.registries)),
+            in_place=self.in_place,
+            parts=parts,
         )
 
     def verify(self) -> Verify:

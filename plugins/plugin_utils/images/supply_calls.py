@@ -7,23 +7,25 @@ from __future__ import annotations
 import base64
 import json
 import tempfile
-from abc import abstractmethod
 from collections.abc import Callable, Mapping
 from contextlib import nullcontext
-from dataclasses import asdict, replace
+from dataclasses import asdict, fields, replace
+from functools import cache, partial
 from typing import IO, Any
 
 from ansible import constants
+from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils.engine import envelope
 from ...module_utils.images.context_copy import Manifest
 from ...module_utils.images.supply_order import Order, Outcome
 from ..output import printing, progress
 from ..release.stack_role import StackAction
+from ..runtime.variables import Variables
 from .build_logs import masked_log
 from .build_sources import Memory, Sources
+from .request import ImageInputs, ImageRequest
 
-MODULE = "monsterstack.swarm._images_supply"
 # Up to this many bytes travel with the module, even before it is known that they are needed.
 INLINE_BYTES = 2**20
 MOST_CALLS = 5
@@ -74,44 +76,53 @@ def exchange(
     raise SupplyError.of("Another build keeps changing the builder's sources. Run this again.")
 
 
-class SupplyAction(StackAction):
-    """The base class of the action _images_supply."""
+class Builder:
+    """The host of an action's task. `call` runs a module that takes ORDER_OPTIONS there."""
 
-    sent = 0  # bytes of archives
-    relay: Callable[[str, str], None] | None = None  # gets the progress instead of the display
-
-    def work(self) -> dict[str, Any]:
-        try:
-            return self.supply()
-        except SupplyError as error:
-            return printing.told(self, error.result, self.variables)
-        finally:
-            self._remove_tmp_path(self._connection._shell.tmpdir)
-
-    @abstractmethod
-    def supply(self) -> dict[str, Any]:
-        """Return the task's result. Raises SupplyError."""
+    def __init__(self, action: StackAction, call: Callable[..., dict[str, Any]]) -> None:
+        self._action, self._call_module = action, call
+        self._host = printing.machine(action, action.variables)
+        self.sent = 0  # bytes of archives
 
     def send(self, order: Order, sources: Sources) -> Outcome:
-        """Carry out an order on the task's host. Raises SupplyError."""
-        host = printing.machine(self, self.variables)
-        memory = Memory(f"{host} {self.variables.get('ansible_host')} {order.folder}")
-        return exchange(order, sources, memory, self._call)
+        """Carry out an order. Raises SupplyError."""
+        address = self._action.variables.get("ansible_host")
+        return exchange(
+            order, sources, Memory(f"{self._host} {address} {order.folder}"), self._call
+        )
+
+    def result(self, request: ImageRequest, outcome: Outcome) -> dict[str, Any]:
+        """Return the results of the role images. Raises SupplyError if an image is missing."""
+        if lines := request.rejection(outcome.images, outcome.pushed, self._host):
+            raise SupplyError.of(*lines)
+        predicted = [
+            f"{one['image']['name']}:{one['image']['tag']} is not in the registry: it would be "
+            f"built from {one['context']} and pushed."
+            for one in request.missing(outcome.images)
+        ]
+        printing.say(self._action._display, list(dict.fromkeys(predicted)))
+        return {
+            "changed": outcome.pushed or bool(predicted),
+            "resolved": request.resolved(outcome.images),
+            "found": [one for one in outcome.images if one["exists"]],
+            "sent": self.sent,
+            "log": outcome.log,
+        }
 
     def remote_path(self, name: str) -> str:
         """Return a path in the task's temporary folder on the host."""
-        shell = self._connection._shell
-        return str(shell.join_path(shell.tmpdir or self._make_tmp_path(), name))
+        shell = self._action._connection._shell
+        return str(shell.join_path(shell.tmpdir or self._action._make_tmp_path(), name))
 
     def upload(self, path: str) -> str:
         """Copy a file into that folder, and return its path there."""
-        remote = self.remote_path("archive.tar.gz")
-        self._transfer_file(path, remote)
-        self._fixup_perms2((self._connection._shell.tmpdir, remote), execute=False)
+        action, remote = self._action, self.remote_path("archive.tar.gz")
+        action._transfer_file(path, remote)
+        action._fixup_perms2((action._connection._shell.tmpdir, remote), execute=False)
         return remote
 
     def _call(self, order: Order, archive: IO[bytes]) -> Outcome:
-        key = envelope.new_key()
+        action, key = self._action, envelope.new_key()
         data = json.loads(json.dumps(asdict(order), default=str))
         args = {"order": envelope.seal(data, key), "key": key}
         if any(transfer.base for transfer in order.transfers.values()):
@@ -122,12 +133,32 @@ class SupplyAction(StackAction):
                 archive.seek(0)
                 args["changes"] = base64.b64encode(archive.read()).decode()
         may_build = order.plans or order.builds
-        following = progress.following(self, self.variables, relay=self.relay)
-        with following if may_build else nullcontext():
-            result = self.call(MODULE, **args)
+        with progress.following(action, action.variables) if may_build else nullcontext():
+            result = self._call_module(**args)
         if result.get("failed"):
             raise SupplyError(result)
-        outcome = Outcome(**envelope.unseal(result["sealed"], key[::-1]))
+        outcome = Outcome(**envelope.unseal(result["outcome"], key[::-1]))
         for warning in outcome.warnings:
-            self._display.warning(warning)
+            action._display.warning(warning)
         return outcome
+
+
+def read_request(values: Variables, dry: bool) -> ImageRequest:
+    """Return the request for the inputs of the role images. Raises SupplyError and ValueError."""
+
+    def read(name: str) -> Any:
+        if (variable := f"images_{name}") not in values.raw:
+            raise SupplyError.of(f"The role images needs the variable {variable}.")
+        return values.strictly(variable)
+
+    inputs: dict[str, Any] = {}
+    for field in fields(ImageInputs):
+        value = read(field.name)
+        if field.type == "str":
+            inputs[field.name] = "" if value is None else str(value)
+        elif field.type == "bool":
+            inputs[field.name] = boolean(value)
+        elif value:
+            # The copy has no lazy containers, which would be evaluated at each access.
+            inputs[field.name] = json.loads(json.dumps(value, default=str))
+    return ImageRequest(ImageInputs(**inputs), cache(partial(read, "build_secrets")), dry)

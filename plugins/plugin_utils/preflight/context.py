@@ -20,7 +20,7 @@ from ansible.template import Templar
 from ...module_utils.backup import archive_plan
 from ...module_utils.dialect.supplied import Places
 from ...module_utils.images import promotion
-from ...module_utils.images.resolution import path_in_registry
+from ...module_utils.images.resolution import image_references, path_in_registry, wanted_images
 from ...module_utils.jobs.schedules import without_replicas
 from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.model.codec import decode, encode
@@ -46,7 +46,7 @@ from ...module_utils.preflight.context import (
 )
 from ...module_utils.preflight.edge import check_edge_values
 from ...module_utils.release import values_only
-from ...module_utils.release.config import StackConfig
+from ...module_utils.release.config import KeptData, StackConfig
 from ...module_utils.release.encryption import encrypted
 from ...module_utils.release.inputs import needs_login
 from ...module_utils.stackfile import databases, private_ports
@@ -342,12 +342,13 @@ class Context:
         return replace(
             decode(StackConfig, {**self.inputs, "release_tag": stack.tag}),
             document=self.plain.get("document", {}),
-            images=values.get("images_resolved", stack.known),
+            images=self._release_images,
             configs=self.plain.get("configs", {}),
             data_folders=self.plain.get("data_folders", {}),
             compose_paths=[os.path.abspath(f"{stack.folder}/{file}") for file in stack.files],
             secrets_kept=self.kept_secrets,
-            cluster=self.for_template,
+            # The routes of the edge come with the first release after an adoption.
+            cluster={} if values.get("release_do") == "adopt" else self.for_template,
             schedule=stack.definition.schedule,
             is_preview=asked.name != asked.folder,
             recorded=stack.recorded["number"] if recorded else 0,
@@ -364,9 +365,22 @@ class Context:
             recreate=names_in(values.get("recreate", "")),
             registries=self.registries,
             serial=whole(values.get("serial", 0)),
+            kept=decode(KeptData, kept) if (kept := values.get("stack_kept")) else None,
             is_update=pulls and not self.run.services,
             pipeline=whole(values.get("pipeline_number", 0)),
         )
+
+    @property
+    def _release_images(self) -> dict[str, str]:
+        """The images by service. An adoption and a lint look none up."""
+        stack, operation = self.stack, self.values.get("release_do")
+        if operation == "adopt":
+            return {**stack.images, **stack.known}
+        if operation == "lint":
+            place = (self.run.image_prefix, stack.tag, f"{stack.folder}/../..")
+            wanted = wanted_images(stack.build, stack.upstream, stack.known, *place)
+            return {**stack.known, **image_references(wanted, [])}
+        return dict(self.values.get("images_resolved", stack.known))
 
     @property
     def _value_places(self) -> Places | None:

@@ -21,9 +21,10 @@ REMEDY = f"Run git pull. To replace that work on purpose, add -e skip_checks={CH
 
 
 def check(display: Display, context: Context) -> list[Finding]:
-    """Ask or warn, and return the error that is left. The stack's lock has read the record."""
+    """Ask or warn, and return the error that is left. Only a release is checked."""
     values, stack = context.values, context.run.stack
-    commit = (values.get("guard_running", {}).get("current") or {}).get("commit")
+    state = values["__stack_running"] if "guard_running" in values else {}
+    commit = (state.get("current") or {}).get("commit")
     if not commit or context.from_record or is_return(values) or _is_preview(context):
         return []
     running = f"the commit {commit[:12]}, from which the running release was made"

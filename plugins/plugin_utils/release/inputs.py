@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import MISSING, fields
 from functools import cached_property
 from typing import Any
@@ -19,28 +19,28 @@ from ..runtime.variables import Variables
 
 PREFIX = "stack_"
 RESOLVED = "stack_resolved_config"
-# The role release sets these inputs where it calls the role stack, and volume_keep.yml sets `kept`.
-OVERRIDABLE = ("cluster", "images", "kept", "lint_rules")
 
 
 class RoleInputs:
     """Evaluates the role's inputs when they are read, because each may cost lookups.
 
-    A field of stack_resolved_config replaces the variable of its name, also within templates. An
-    OVERRIDABLE variable wins if it is not the playbook's alias for the field.
+    A field of stack_resolved_config replaces the variable of its name, also within templates.
     """
 
-    def __init__(self, templar: Templar) -> None:
+    def __init__(self, templar: Templar, resolved: Mapping[str, Any] | None = None) -> None:
         variables = templar.available_variables
-        self._resolved = {
-            PREFIX + name: value
-            for name, value in templar.template(variables.get(RESOLVED, {})).items()
-            if name not in OVERRIDABLE
-            or variables.get(PREFIX + name) in (None, f"{{{{ {RESOLVED}.{name} }}}}")
-        }
+        self._fields = resolved or templar.template(variables.get(RESOLVED, {}))
+        self._resolved = {PREFIX + name: value for name, value in self._fields.items()}
         self.variables = {**variables, **self._resolved}
         self.values = Variables(templar, self.variables)
         self._templar = self.values.templar
+
+    def with_fields(self, **changed: Any) -> RoleInputs:
+        """Return the inputs with other values for these fields of StackConfig."""
+        other = RoleInputs(self._templar, {**self._fields, **changed})
+        if "secrets" in vars(self):
+            other.secrets = self.secrets
+        return other
 
     @cached_property
     def config(self) -> StackConfig:

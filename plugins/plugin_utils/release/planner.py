@@ -13,7 +13,7 @@ from typing import Any
 from ...module_utils.comparison import cluster as comparison
 from ...module_utils.edge.isolation import DigestOf, Move
 from ...module_utils.engine import observation
-from ...module_utils.engine.client import Engine, stack_filter
+from ...module_utils.engine.client import Engine, EngineError, stack_filter
 from ...module_utils.engine.manager_tools import Tools
 from ...module_utils.images import configs as image_configs
 from ...module_utils.lint import cluster as cluster_lint
@@ -59,6 +59,18 @@ class Planner:
     ) -> None:
         self._manager, self._request, self._known = manager, request, known
         manager.expect(*_usual_requests(request))
+        # The lint reads the relay's image, which no stack file names.
+        self._expect_images(service.get("image", "") for service in request.state.running.values())
+
+    def predict(self, text: str, earlier: Engine | None) -> None:
+        """Announce the questions of `plan`. `earlier` has the records as preflight saw them."""
+        if not self._request.config.is_from_record:
+            self._expect_file(text)
+        elif earlier:
+            # `plan` asks the manager again, and reports the problem.
+            with suppress(KeyError, EngineError, ComposeError, comparison.NoRecordError):
+                options, _lines = _comparison_options(earlier, self._request, text)
+                self._expect_file(options.compose_text or "")
 
     def plan(self, text: str, digest_of: DigestOf) -> Planned:
         """Plan the rendered `text`. The lint waits if the nodes must be inspected first."""

@@ -87,10 +87,18 @@ class RemoteManager(RecordedEngine, Tools):
             self._fetch()
         return self._results[call]
 
-    def _fetch(self) -> None:
+    @property
+    def expected(self) -> ObserveCall:
+        """The announced questions that have no answer yet."""
         calls = [call for call in dict.fromkeys(self._tool_calls) if call not in self._results]
         requests = [name for name in dict.fromkeys(self._requests) if name not in self.responses]
-        found = self._observe(ObserveCall(calls, requests))
-        self._results |= found.results
-        self.responses |= found.responses
-        self.recorded_at = self.recorded_at or found.now  # the first call has the snapshot
+        return ObserveCall(calls, requests)
+
+    def learn(self, observation: Observation) -> None:
+        """Keep the answers of a call."""
+        self._results |= observation.results
+        self.responses |= observation.responses
+        self.recorded_at = self.recorded_at or observation.now  # the first call has the snapshot
+
+    def _fetch(self) -> None:
+        self.learn(self._observe(self.expected))

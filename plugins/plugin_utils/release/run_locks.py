@@ -27,7 +27,9 @@ from ...module_utils.engine.daemon import detach
 from .._compat import cli_option, controller_pid, detach_display
 from ..output.printing import told
 from ..runtime import node_cache
+from ..runtime.outliving import run_module
 
+MODULE = "monsterstack.swarm._stack_lock"
 LOOK_SECONDS = 0.5
 
 
@@ -83,6 +85,25 @@ class RunLocks:
         return lock.runs(self.pid, self.begun)
 
     # The keeper is the background process that renews the locks.
+
+    def hold(self, name: str, action: ActionBase, task_vars: dict[str, Any] | None) -> None:
+        """Let a lock be renewed through the action's host until the run is over."""
+        given = {key: value for key, value in action._task.args.items() if key == "docker_host"}
+        given["owner"] = self.owner()
+
+        def renew() -> list[str]:
+            result = run_module(action, {**given, "state": "renewed"}, task_vars, MODULE)
+            if "names" not in result:
+                raise AnsibleActionFail(str(result.get("msg")))
+            return list(result["names"])
+
+        def give_back(held: str) -> None:
+            is_cluster = held == lock.CLUSTER
+            scope = {"scope": "cluster"} if is_cluster else {"stack": held.removesuffix("_lock")}
+            run_module(action, {**given, **scope, "state": "released"}, task_vars, MODULE)
+
+        self.taken(name)
+        self.start_keeper(renew, give_back)
 
     def end_keeper(self) -> None:
         """Stop the keeper, if one is running."""

@@ -11,15 +11,18 @@ from ansible.plugins.action import ActionBase
 
 
 def run_module(
-    action: ActionBase, args: Mapping[str, Any], task_vars: dict[str, Any] | None
+    action: ActionBase,
+    args: Mapping[str, Any],
+    task_vars: dict[str, Any] | None,
+    module: str | None = None,
 ) -> dict[str, Any]:
-    """Run the action's module on its host, after the task itself is over.
+    """Run the action's module, or `module`, on its host after the task itself is over.
 
     Without pipelining a module is a file in a folder on the host, which the task has removed at its
     end: each call needs one of its own.
     """
     action._connection._shell.tmpdir = None
     try:
-        return dict(action._execute_module(module_args=dict(args), task_vars=task_vars))
+        return dict(action._execute_module(module, module_args=dict(args), task_vars=task_vars))
     finally:
         action.cleanup()

@@ -3,8 +3,9 @@
 - name: Gather facts
   monsterstack.swarm._host_info:
     services: "{{ preflight_services }}"
-    # site.yml evaluates these stacks before it locks anything.
-    releases: "{{ preflight_inputs.stacks | default({}) | list if preflight_lock == 'changes' else [images_from] if images_from is defined else [] }}"
+    # A release resolves its configuration, and site.yml evaluates these stacks, before anything is locked.
+    releases: "{{ (preflight_inputs.stacks | default({}) | list if preflight_release or preflight_lock == 'changes' else [])
+      + ([images_from] if images_from is defined else []) }}"
     # A new server's name, users and packages are still changing.
     cloud_init_within: "{{ 900 if preflight_join else 0 }}"
     scan_within: 60

@@ -10,5 +10,5 @@
 - name: Validate the hosts and plan the run
   ansible.builtin.import_tasks: plan.yml
   vars:
-    __preflight_steps: [awake, hosts, plan, credentials, build, protections, work, groups]
+    __preflight_steps: [awake, hosts, plan, credentials, protections, work, groups]
   when: not preflight_offline

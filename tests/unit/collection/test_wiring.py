@@ -406,7 +406,7 @@ def test_the_images_tag_builds_images_without_deploying(tmp_path: Path) -> None:
     tasks = [line.strip() for line in done.stdout.splitlines() if "TAGS:" in line]
     # What Ansible itself checks of a role's arguments changes nothing.
     tasks = [line for line in tasks if "Validating arguments" not in line]
-    assert [line for line in tasks if "resolve and build the images" in line], done.stdout
+    assert [line for line in tasks if "supply the images" in line], done.stdout
     assert not [line for line in tasks if line.startswith(f"{OURS}.stack :")], done.stdout
 
 

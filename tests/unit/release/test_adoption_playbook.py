@@ -159,7 +159,7 @@ def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
         "vars_files": [str(PROJECT / "playbooks/vars/common.yml")],
         "module_defaults": {f"group/{OURS}.engine": {"docker_host": f"unix://{tmp_path}/s"}},
     }
-    inputs = {"name": f"{OURS}._preflight", "tasks_from": "inputs.yml"}
+    inputs = {"name": f"{OURS}.preflight", "tasks_from": "inputs.yml"}
     preflight = {"name": "As the preflight does", "ansible.builtin.import_role": inputs}
     stack = {"name": f"{OURS}.stack", "rolespec_validate": False}  # as in the role release
     file = tmp_path / "managers/legacy/compose.yml"

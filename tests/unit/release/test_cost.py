@@ -37,9 +37,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config 
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.manager_calls import (
     Observation,
-    StageCall,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan import lint_options
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stage_call import StageCall
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.snapshot import Snapshot
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import dialect
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose_values import (
@@ -57,15 +57,17 @@ engine = test_modules.engine
 DOCKER = shutil.which("docker")
 # Before raising a limit, move the decision into the module's action plugin.
 KILOBYTES = {
-    "_host_info": 190,  # 40 are the scan of containers, which must run on the node
-    "_stack_lock": 48,
-    "_image_info": 34,
-    # This and the next request the routes, which only a manager reaches. This one scans again too.
-    "_release_plan": 192,
+    "_host_info": 192,  # 40 are the scan of containers, which must run on the node
+    "_stack_lock": 50,
+    "_image_info": 41,
+    # These two and stack_verdict request the routes, which only a manager reaches.
+    "_release_plan": 159,
+    "_release_begin": 388,  # it also locks and builds
+    "_release_act": 120,
     "stack_verdict": 274,  # 8 look for debug pages, whose text must not leave the manager
-    "_release_finish": 188,  # it migrates old records before it adds one
+    "_release_finish": 190,  # it migrates old records before it adds one
     "_registry_expire": 66,
-    "_stack_absent": 104,
+    "_stack_absent": 106,
 }
 
 

@@ -102,7 +102,7 @@ def test_a_release_makes_few_calls_and_prints_nothing_of_other_stacks(tmp_path, 
     done = Stage(tmp_path / "stage", answers).play([play], "-vvv")
     assert done.code == 0, done.output
     # image_info resolves the relay's image, because the edge does not run yet.
-    calls = ["_stack_lock", "_release_plan", "_image_info", "_release_plan", "_release_finish"]
+    calls = ["_stack_lock", "_release_plan", "_image_info", "_release_act", "_release_finish"]
     assert re.findall(r"Using module file \S+/(\w+)\.py", done.output) == calls
     assert record(engine)["compose"]["services"][relay.RELAY]["image"].endswith(DIGEST)
     assert not re.search("neighbourly|TaskTemplate|sealed:", done.output)

@@ -46,10 +46,12 @@ RUNNING = {
     "running": {"web": {"replicas": 2, "stopped": False}},
 }
 WEB = {"image": "web:2", "ports": [{"published": 80, "target": 80}], "environment": {"A": "s3cret"}}
+NEW_IMAGE = {"action": "changed", "reasons": ["image"], "changes": []}
+NEW_VALUE = {"action": "changed", "reasons": ["config"], "changes": ["environment A"]}
 CHANGED = {
     "deploy_needed": True,
     "compose": {"services": {"web": WEB, "db": {"image": "db:1"}}},
-    "plan": {"web": {"action": "changed", "reasons": ["image"]}, "old": {"action": "removed"}},
+    "plan": {"web": NEW_IMAGE, "old": {"action": "removed"}},
     "plan_lines": ["web: changed"],
     "registries": ["docker.io"],
     "services": ["db", "web"],
@@ -104,6 +106,22 @@ PLANS = {
         {"deploys": True, "staged": BOTH, "prepares": False, "clears": False, "timeout": 400}
         | {"file": "/f/compose.yml", "leaving": ["old"], "registry_auth": False},
     ),
+    "an edit": (
+        {},
+        {"plan": {"web": NEW_IMAGE, "db": {"action": "unchanged"}}},
+        {},
+        {"in_place": True, "parts": BOTH, "staged": [], "postponed": [], "prepares": False},
+    ),
+    "a value": ({}, {"plan": {"web": NEW_VALUE}}, {}, {"in_place": True}),
+    "an edit with a job": (
+        {},
+        {"plan": {"web": NEW_IMAGE}, "steps": [STEP]},
+        {},
+        {"parts": ["files"], "staged": ["objects"], "postponed": [], "prepares": True},
+    ),
+    "a port": ({}, {"plan": {"web": NEW_VALUE | {"changes": ["ports"]}}}, {}, {"in_place": False}),
+    "a new service": ({}, {"plan": {"web": {"action": "new"}}}, {}, {"in_place": False}),
+    "a dry edit": ({"dry": True}, {"plan": {"web": NEW_IMAGE}}, {}, {"in_place": False}),
     "no-op": ({}, SAME, {}, {"settled": True, "staged": [], "prunes": False, "lines": []}),
     "only a secret is missing": (
         running(secrets=[]),
@@ -423,3 +441,18 @@ def test_only_an_update_creates_the_databases_of_an_unchanged_stack(asked, provi
     plan = planned({"databases": {"main": {}}, **asked}, SAME)
     assert (plan.prepare.prepares, plan.prepare.databases) == (provides, provides)
     assert not plan.deploys
+
+
+@pytest.mark.parametrize(
+    ("compared", "lint", "expected"),
+    [
+        pytest.param({"plan": {"web": NEW_IMAGE}}, {}, False, id="with the deployment"),
+        pytest.param({"plan": {"web": NEW_IMAGE}, "steps": [STEP]}, {}, True, id="before a job"),
+        pytest.param({}, {}, True, id="before docker_stack"),
+        pytest.param(SAME, {}, True, id="without a deployment"),
+        pytest.param({}, False, False, id="not before the lint"),
+        pytest.param({}, {"errors": ["no room"]}, False, id="not if it is rejected"),
+    ],
+)
+def test_new_images_are_pushed_after_the_lint_and_before_their_use(compared, lint, expected):
+    assert planned({}, compared, lint).pushes_first is expected

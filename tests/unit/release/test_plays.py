@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from dataclasses import fields, replace
+from dataclasses import replace
 
 import pytest
-import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import StackConfig
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.plays import (
     NO_HOST,
     ReleasePlays,
 )
-from tests.unit.stand_ins import PROJECT
 
 NODES = {"managers": ["m1"], "workers": ["w1"]}
 ONE = {**NODES, "swarm_primary": ["m1"]}
@@ -87,15 +84,3 @@ def test_a_node_cleans_up_once_for_all_stacks_and_a_rollback_leaves_the_registry
 )
 def test_a_play_without_work_has_no_host(plays, play):
     assert getattr(plays, play) == NO_HOST
-
-
-def test_each_alias_of_the_playbook_reads_the_field_of_its_name():
-    """RoleInputs tells an alias from an override by this text."""
-    play = yaml.safe_load((PROJECT / "playbooks/release.yml").read_text())[0]
-    aliases = {name: text for name, text in play["vars"].items() if "config." in text}
-    expected = {
-        f"stack_{field.name}": f"{{{{ stack_resolved_config.{field.name} }}}}"
-        for field in fields(StackConfig)
-    }
-    assert aliases
-    assert aliases.items() <= expected.items()

@@ -22,6 +22,7 @@ PHASES = ("inspect", "prepare", "deploy", "verify", "finish")
 OLD, NEW = (f"sha256:{digit * 64}" for digit in "12")
 RUNNING = {
     "current": {"number": 1, "tag": "1", "images": {"web": f"web:1@{OLD}"}},
+    "releases": [{"number": 1, "tag": "1", "when": "on Monday"}],
     "secrets": [],
     "versions": {"web": 7},
     "running": {"web": {"replicas": 2, "image": "web:1"}},
@@ -47,6 +48,7 @@ configs:
     "page.html": "Hello {{ you }}",
     "definition.yml": json.dumps({"stack_definition": DEFINITION}),
 }
+LOGIN = {"community.docker.docker_login": [({}, {})]}
 AS_SITE = [
     {
         "import_playbook": "preflight.yml",
@@ -56,19 +58,21 @@ AS_SITE = [
 ]
 
 
-def release(tmp_path, playbook, *options, files=None, compared=(), verdicts=(), **inventory):
+def release(
+    tmp_path, playbook, *options, files=None, compared=(), verdicts=(), more=(), **inventory
+):
     shop = tmp_path / "stacks/shop"
     shop.mkdir(parents=True)
     for name, text in (files or PLAIN).items():
         (shop / name).write_text(text)
-    facts = info("m1", files={}, releases={"shop": RUNNING}, locks=[])
+    facts = info("m1", files={}, releases={"shop": {**RUNNING, "fingerprint": "a"}}, locks=[])
     image = {"name": "web", "tag": "2", "exists": True, "digest": NEW, "ref": f"web:2@{NEW}"}
     report = {"requests": 90, "failed": 0, "longest_gap": 0.1, "duration": 4.5}
     answers = {
         f"{OURS}._host_info": [({}, facts)],
         f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
         f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
-        f"{OURS}._stack_lock": [({}, RUNNING)],
+        f"{OURS}._stack_lock": [({"state": "tried"}, {"fingerprint": "a"}), ({}, RUNNING)],
         f"{OURS}._image_info": [({}, {"images": [image]})],
         f"{OURS}._stack_lint": [({}, {"errors": [], "findings": [], "room": [], "summary": "ok"})],
         f"{OURS}.stack_verdict": [({}, verdict) for verdict in (*verdicts, CONVERGED)],
@@ -83,7 +87,9 @@ def release(tmp_path, playbook, *options, files=None, compared=(), verdicts=(), 
             ({"state": "stopped"}, {"report": report}),
         ],
         **{f"{OURS}.{name}": [({}, {})] for name in ("_stack_secrets", "_http_smoke")},
-        **{f"community.docker.docker_{n}": [({}, {})] for n in ("login", "stack", "swarm_service")},
+        **{f"community.docker.docker_{n}": [({}, {})] for n in ("stack", "swarm_service")},
+        "community.docker.docker_login": [({}, {"is_stored": True})],
+        **dict(more),
     }
     host = {"ansible_host": "127.0.0.1", "secret_key": "k" * 64, "stack_who": "ann", **inventory}
     host["swarm_repair_endpoints"] = False  # the stand-in has no systemd for its timer
@@ -112,8 +118,10 @@ def printed_plan(output):
 
 UPDATE = ("rolling_update.yml", "-e", "tag=2")
 CANARY = {"pace": {"services": {"web": {}}}, "handed_over": PACED, "lasting": PLAN["text"]}
+EDIT = {"plan": {"web": {"action": "changed", "reasons": ["image"], "changes": []}}}
 RELEASES = {
     "good": (UPDATE, {}),
+    "edit": (UPDATE, {"compared": EDIT}),
     "no-op": ((AS_SITE,), {"compared": UNCHANGED}),
     "dry": ((*UPDATE, "--check"), {}),
     "canary": ((*UPDATE, "-e", "canary=true"), {"compared": CANARY}),
@@ -136,6 +144,60 @@ def test_a_release_matches_its_recording(tmp_path, name):
     ]
     found = {"plan": printed_plan(done.output), "result": result, "calls": calls}
     assert_as_recorded(name, found, tmp_path)
+
+
+def modules_run(output):
+    """Return the modules that -vvv shows on the manager. The facts come from a stand-in."""
+    return re.findall(r"Using module file \S+/(\w+)\.py", output)
+
+
+VALUE = {
+    "plan": {"web": {"action": "changed", "reasons": ["config"], "changes": ["environment A"]}}
+}
+
+
+@pytest.mark.parametrize(
+    ("command", "compared"),
+    [
+        pytest.param(UPDATE, EDIT, id="an edit"),
+        pytest.param(("deploy.yml", "-e", "pull=false"), VALUE, id="a value"),
+        pytest.param(("rollback.yml", "-e", "release=1"), EDIT, id="a rollback"),
+    ],
+)
+def test_new_images_or_values_take_one_call_to_begin_and_one_to_act(tmp_path, command, compared):
+    done = release(tmp_path, *command, "-vvv", compared=compared)
+    assert done.code == 0, done.output
+    assert modules_run(done.output) == ["_release_begin", "_release_act", "_release_finish"]
+    assert [call["args"]["state"] for call in done.of("_stack_lock")] == ["tried", "released"]
+    (deployed,) = done.of("docker_stack")
+    assert deployed["seen"]["compose"] == ["0o600", PLAN["text"]]
+
+
+@pytest.mark.parametrize(
+    "tried", [{"others": ["bob"]}, {"fingerprint": "b"}], ids=["held", "newer"]
+)
+def test_a_release_after_another_run_plans_from_the_locked_state(tmp_path, tried):
+    newer = {**RUNNING, "versions": {"web": 9}}
+    lock = {f"{OURS}._stack_lock": [({"state": "tried"}, tried), ({}, newer)]}
+    done = release(tmp_path, *UPDATE, compared=EDIT, more=lock)
+    assert done.code == 0, done.output
+    order = ["_stack_lock", "_stack_lock", "_image_info", "docker_stack"]
+    assert done.order(*order) == [*order, "_stack_lock"]
+    assert done.of("stack_verdict")[0]["args"]["before"] == {"web": 9}
+
+
+def test_a_manager_without_the_login_logs_in_before_a_rollback(tmp_path):
+    done = release(tmp_path, "rollback.yml", "-e", "release=1", compared=EDIT, more=LOGIN)
+    assert done.code == 0, done.output
+    assert done.order("docker_login", "docker_stack") == ["docker_login", "docker_stack"]
+
+
+def test_a_file_that_cannot_be_written_fails_without_a_record_or_a_rollback(tmp_path):
+    (tmp_path / "manager").write_text("a file in place of the folder")
+    done = release(tmp_path, *UPDATE, compared=EDIT)
+    assert done.code == 2, done.output
+    assert "cannot be written" in done.output
+    assert done.order("docker_stack", "stack_verdict", "_stack_release") == ["_stack_release"]
 
 
 @pytest.mark.extended
@@ -175,7 +237,7 @@ INPUTS = [
     "recreate",
     "force",
     "lint_remarks",
-    "_image_info",
+    "image_info",
     "lint_rules",
     "registries",
     "smoke",
@@ -190,7 +252,7 @@ def test_no_variable_overrides_the_resolved_configuration(tmp_path):
     hooks = {"before": "hook.yml", "after": "hook.yml"}
     definition = {**DEFINITION, "hooks": hooks, "images": {"web": "web:2"}}
     definition |= {"settings": {"port": 80}, "secrets": {"token": "sesame"}}
-    copy = {"content": ALL_INPUTS, "dest": f"{tmp_path}/{{{{ hook.verdict or 'before' }}}}"}
+    copy = {"content": "{{ hook.tag }}", "dest": f"{tmp_path}/{{{{ hook.verdict or 'before' }}}}"}
     files = {
         "compose.yml.j2": f"# {ALL_INPUTS}\nservices: {{web: {{image: '{{{{ image.web }}}}'}}}}\n",
         "definition.yml": json.dumps({"stack_definition": definition}),
@@ -209,7 +271,7 @@ def test_no_variable_overrides_the_resolved_configuration(tmp_path):
     assert done.of("stack_verdict")[0]["args"]["timeout"] == 77
     seen = json.loads(compared["compose_text"].splitlines()[0].removeprefix("# "))
     for hook in ("before", "converged"):
-        assert json.loads((tmp_path / hook).read_text())["images"] == seen["images"]
+        assert (tmp_path / hook).read_text() == seen["release_tag"]
     assert_as_recorded("inputs", seen, tmp_path)
 
 
@@ -223,7 +285,6 @@ def test_the_copies_of_volume_keep_reach_its_release(tmp_path):
 
 @pytest.mark.extended
 def test_the_lint_plans_with_images_that_have_no_digest_yet(tmp_path):
-    """The role release overrides stack_images where it calls the role stack."""
     rendered = tmp_path / "rendered.yml"
     files = {**PLAIN, "stack.yml": "services: {api: {build: .}}", "Dockerfile": "FROM scratch"}
     del files["definition.yml"]

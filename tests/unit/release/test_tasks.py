@@ -54,7 +54,7 @@ def test_a_rollback_selects_its_release_under_the_stacks_lock(
     tmp_path: Path, words: list[str], said: str
 ) -> None:
     """Only the answer of the lock has the releases here."""
-    first = {"number": 1, "tag": "1.0", "when": "on Monday"}
+    first = {"number": 1, "tag": "1.0", "when": "on Monday", "verdict": "converged"}
     running = {"current": {"tag": "2.0"}, "previous": first, "releases": [first], "secrets": []}
     info = {"engine": {"installed": True, "running": True}, "swarm": {"state": "active"}}
     answers: Answers = {

@@ -18,8 +18,6 @@
         name: monsterstack.swarm.stack
         tasks_from: plan.yml
       vars:
-        stack_images: "{{ __inputs.known | combine(__inputs.build | monsterstack.swarm._wanted_images(upstream=__inputs.upstream,
-          known=__inputs.known, registry=images_registry, tag=__inputs.tag, sources=images_sources_dir) | monsterstack.swarm._image_references([])) }}"
         stack_built: "{{ __inputs.build | select('in', __inputs.unknown) if __release_builds else [] }}"
         stack_lint: true
         stack_lint_report: "{{ __run.lint_report }}"

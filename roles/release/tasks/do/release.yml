@@ -1,5 +1,5 @@
 ---
-# One release of one stack. roles/stack/tasks/main.yml has the part between the probe's start and its end.
+# One release of one stack. roles/stack/tasks/rollout.yml has the part between the probe's start and its end.
 - name: Reject missing images before the lock
   ansible.builtin.include_tasks:
     file: missing.yml
@@ -11,14 +11,9 @@
 - name: With the stack's lock
   tags: []  # its tasks have their own
   block:
-    # Its result is what the cluster has recorded of the stack. The playbooks read it by the role guard's name for it.
-    - name: Lock the stack  # noqa: var-naming[no-role-prefix]
-      monsterstack.swarm._stack_lock:
-        stack: "{{ __stack }}"
-        state: taken
-        wait: "{{ __lock_wait }}"
-      register: guard_running
-      tags: [always]
+    - name: Lock the stack, unless the release's first call does
+      ansible.builtin.import_tasks: ../lock.yml
+      when: not __release_begins_from_facts
 
     - name: Resolve the stack configuration
       ansible.builtin.import_role:
@@ -26,12 +21,18 @@
         tasks_from: inputs.yml
       tags: [images, stack]
 
-    - name: Log in, resolve and build the images
-      ansible.builtin.include_tasks:
-        file: supply.yml
-        apply:
-          tags: [images, stack]
-      when: __inputs.needs_login or __inputs.unknown | length > 0
+    - name: Begin and decide
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.stack
+        tasks_from: begin.yml
+        rolespec_validate: false
+      vars:
+        stack_locked: true
+      tags: [stack]
+
+    - name: Wait for the lock, log in or supply the images, and decide
+      ansible.builtin.include_tasks: stepwise.yml
+      when: stack_plan.request.purpose | default('') != 'release'
       tags: [images, stack]
 
     - name: With the probe
@@ -46,15 +47,14 @@
           # Before the first release there is no traffic to lose.
           when:
             - probe | default(release_probe or __run.fail_on_loss) | bool
-            - guard_running.running | default({}, true) | length > 0
+            - __stack_running.running | default({}, true) | length > 0
             - __endpoint.probe_possible
 
-        - name: Plan, deploy, verify and record
+        - name: Act, verify and record
           ansible.builtin.import_role:
             name: monsterstack.swarm.stack
+            tasks_from: rollout.yml
             rolespec_validate: false  # it would evaluate every input once more
-          vars:
-            stack_locked: true
       always:
         - name: Stop the probe
           monsterstack.swarm._availability_probe:

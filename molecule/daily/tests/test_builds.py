@@ -1,10 +1,11 @@
-"""A deploy builds while it waits for its checks, and names nothing before they have passed."""
+"""A deploy builds under its lock, and names nothing before its checks have passed."""
 
 import base64
 import os
 import shlex
+import subprocess
 import uuid
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import asdict
 from pathlib import Path
 
@@ -76,15 +77,16 @@ def locked_by_another_run(site):
         site.node.run(f"docker config rm {config['Name']}")
 
 
-def test_a_deploy_builds_while_it_waits_for_the_lock_and_then_runs_that_image(site):
-    text, earlier, before = edit(site), images(site), published(site)
-    with started(site.folder, "deploy", "--lock-wait", "600") as deploy:
+def test_a_deploy_waits_for_the_lock_and_then_releases_its_edit(site):
+    text, before = edit(site), published(site)
+    with ExitStack() as processes:
         with locked_by_another_run(site):
-            until(lambda: images(site) - earlier, 100, "the early build")
-            (built,) = images(site) - earlier
+            deploy = processes.enter_context(started(site.folder, "deploy", "--lock-wait", "600"))
+            with pytest.raises(subprocess.TimeoutExpired):
+                deploy.wait(20)
             assert published(site)[:2] == before[:2]
         assert deploy.wait(600) == 0
-    assert (site.page(), image_of(site, STACK)) == (text, built)
+    assert site.page() == text
 
 
 def test_a_rejected_deploy_tags_and_pushes_nothing(site):

@@ -1,0 +1,9 @@
+---
+minor_changes:
+  - >-
+    A release of new images or values, and a rollback, make two calls to the manager after preflight: one locks, builds and
+    observes, and one pushes and deploys. ``docker_stack`` still creates a stack and changes its structure.
+  - A rollback no longer logs in to the registry again.
+breaking_changes:
+  - >-
+    A hook no longer sees the undocumented variables ``stack_images``, ``stack_settings`` and so on. Read the variable ``hook``.

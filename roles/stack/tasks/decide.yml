@@ -1,0 +1,4 @@
+---
+- name: Plan the release
+  monsterstack.swarm._release_plan:
+  register: stack_plan

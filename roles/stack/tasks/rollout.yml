@@ -1,0 +1,103 @@
+---
+# A release after its plan. `stack_plan.work` is its ReleasePlan and `stack_record.outcome` its ReleaseOutcome:
+# module_utils/release decides, and an ordinary release enters none of the includes.
+- name: Release the stack
+  block:
+    - name: Inspect the nodes, run the hook and the jobs
+      ansible.builtin.include_tasks: prepare.yml
+      when: stack_plan.work.prepare.prepares
+
+    # Swarm takes a stack service by service: a failure in between leaves a mix of two releases, which is rolled back.
+    - name: Deploy
+      block:
+        - name: Remove what Swarm cannot update in place
+          ansible.builtin.include_tasks: clear.yml
+          when: stack_plan.work.deploy.clears
+
+        - name: Deploy the new images and values
+          monsterstack.swarm._release_act:
+          register: __stack_deployed
+          when: stack_plan.work.deploy.in_place
+
+        - name: Create the stack, or change its structure
+          ansible.builtin.include_tasks: deploy.yml
+          when: stack_plan.work.deploys and not stack_plan.work.deploy.in_place
+
+        - name: Reopen the site after a database's move, once it responds
+          monsterstack.swarm._database_reopen:
+            stack: "{{ stack_plan.work.stack }}"
+            services: "{{ stack_plan.work.verify.services | reject('in', stack_plan.ill) }}"
+            before: "{{ stack_plan.request.state.versions }}"
+            patience: "{{ stack_patience }}"
+          when: __stack_database is truthy
+      rescue:
+        # Any other error is left to the outcome.
+        - name: Fail a release that has changed no service
+          monsterstack.swarm.say:
+            refuse: true
+            lines: "{{ ansible_failed_result.msg }}"
+          when: ansible_failed_result.is_unstaged | default(false)
+
+    - name: Watch the canary
+      monsterstack.swarm._availability_probe:
+        state: watched
+        probe: "{{ stack_canary.probe }}"
+        version: "{{ stack_plan.work.tag }}"
+        seconds: "{{ stack_canary.seconds }}"
+        timeout: "{{ stack_plan.work.verify.canary_timeout }}"
+      register: __stack_watched
+      when: stack_plan.work.verify.canary_timeout > 0 and __stack_deployed is not failed
+
+    - name: Wait for the services to converge
+      monsterstack.swarm.stack_verdict:
+        stack: "{{ stack_plan.work.stack }}"
+        services: "{{ stack_plan.work.verify.services }}"
+        timeout: "{{ 0 if __stack_aborted else stack_plan.work.verify.timeout }}"
+        patience: "{{ stack_patience }}"
+        ill_before: "{{ stack_plan.ill | list }}"
+        before: "{{ stack_plan.request.state.versions }}"
+        settled: "{{ stack_plan.settled or {} }}"
+        routes: "{{ __stack_routes if stack_plan.work.verify.requests_routes and not __stack_aborted else omit }}"
+        fail: false
+      vars:
+        __stack_routes:
+          changed: "{{ stack_plan.work.verify.changed }}"
+          before: "{{ stack_plan.recorded_routes or stack_plan.routes_before | default([]) }}"
+          is_return: "{{ stack_plan.request.config.recorded > 0 }}"
+          accepts_debug_page: "{{ 'route-debugger' in stack_plan.request.config.lint_rules.ignore | default([], true) }}"
+          ca: "{{ lookup('monsterstack.swarm._edge_trust') }}"
+      register: stack_result
+
+    # Before the record: a release that responds wrongly must not become the target of a rollback.
+    - name: Check the responses
+      ansible.builtin.import_tasks: smoke.yml
+      when:
+        - stack_plan.work.verify.smoke | length > 0 and stack_result.verdict == 'converged' and not __stack_aborted
+        - "'fails_release' not in stack_result.routes | default([]) | map(attribute='effect')"
+
+    - name: Record the release
+      monsterstack.swarm._release_finish:
+        results:
+          deployment: "{{ __stack_deployed }}"
+          canary: "{{ __stack_watched }}"
+          convergence: "{{ stack_result }}"
+          smoke: "{{ __stack_smoked }}"
+          early: "{{ stack_plan.early | default({}) }}"
+      register: stack_record
+
+    - name: Roll back, or complete the release
+      ansible.builtin.include_tasks: follow_up.yml
+      when: stack_record.next | length > 0
+  # A rejection after the nodes' inspection replaces `stack_plan` with its failure, and leaves nothing to end.
+  always:
+    - name: End the move of a database
+      ansible.builtin.include_tasks: database_end.yml
+      when:
+        - stack_plan is not failed
+        - __stack_database is truthy or stack_plan.request.config.has_move_page
+
+    - name: Run the hook after the release
+      ansible.builtin.include_tasks: hook.yml
+      vars:
+        __stack_hook: after
+      when: stack_plan is not failed and stack_plan.work.hooks.after is defined and __stack_begun
