@@ -36,6 +36,7 @@ LEAVE = (
 
 
 # Capacity for the services' reservations
+ROOM = "start-first needs"  # in each of room_lines
 
 
 def demands(services: Iterable[Service], has_workers: bool) -> tuple[list[Demand], list[Finding]]:
@@ -285,7 +286,7 @@ def room_lines(
         where = f"free on {', '.join(free)}" if free else "free nowhere"
         count = f"{more} more task{'s' if more > 1 else ''} for a while"
         size = f", {each} each" if service.cpus or service.memory else ""
-        lines.append(f"{name}: start-first needs {count}{size}: {where}")
+        lines.append(f"{name}: {ROOM} {count}{size}: {where}")
     return lines
 
 

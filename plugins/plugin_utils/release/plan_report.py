@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from ...module_utils.lint import capacity
 from ...module_utils.model.detail import Detail
 from ...module_utils.release import changes, jobs
 from ...module_utils.release.comparison import Comparison
@@ -35,7 +36,7 @@ def brief(lines: Sequence[str], comparison: Comparison, room: Sequence[str]) -> 
     by_service = changes.lines(entries)
     routine = {
         *by_service,
-        *room,
+        *(line for line in room if capacity.ROOM in line),
         *jobs.order_lines(comparison.compose, comparison.steps, entries),
         *dialect.plan_lines(comparison.compose, actions),
     }

@@ -38,13 +38,14 @@ def edited(name, **more):
 
 
 EDIT = {name: edited(name) for name in SERVICES}
+PIN = "volume shop_data: pinned to m1, with its services"
 GROUPED = "api, beat, nightly, worker: changed (image 1 -> 2)"
 
 
 def test_the_plan_of_four_services_and_a_migration_has_two_lines_and_what_is_unusual():
     document = {dialect.KEY: {"api": {"changes": ["is a server"]}}}
     steps = [{"job": True, "services": ["migrate"]}]
-    room = ["api: start-first needs 1 more task for a while: free on m1"]
+    room = ["api: start-first needs 1 more task for a while: free on m1", PIN]
     lines = [
         *jobs.order_lines(document, steps, EDIT),
         *jobs.lines(steps),
@@ -56,7 +57,7 @@ def test_the_plan_of_four_services_and_a_migration_has_two_lines_and_what_is_unu
     comparison = Comparison(True, list(SERVICES), 0, compose=document, plan=EDIT, steps=steps)
     marked = plan_report.brief(lines, comparison, room)
     printed = [line for line in marked if not isinstance(line, Detail)]
-    assert printed == [*jobs.lines(steps), GROUPED, "api: the site pauses"]
+    assert printed == [*jobs.lines(steps), GROUPED, "api: the site pauses", PIN]
     assert [line for line in marked if line != GROUPED] == lines
 
 
