@@ -52,7 +52,8 @@
 
     - name: Print the result
       monsterstack.swarm.say:
-        lines: "{{ __repository | monsterstack.swarm._snapshot_lines if __job == 'list' else __pruned.report if __job == 'prune'
+        lines: "{{ __repository | monsterstack.swarm._snapshot_lines(stack | default('')) if __job == 'list'
+          else __pruned.report if __job == 'prune'
           else __reports | trim or 'No volume was backed up, so there is nothing to drill.' if __job == 'drill'
           else __reports | trim or 'No volume was backed up.' }}"
         refuse: "{{ __job == 'drill' and not (__reports | trim or __has_postgres) and ansible_play_hosts == ansible_play_hosts_all }}"

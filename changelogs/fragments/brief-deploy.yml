@@ -9,3 +9,12 @@ minor_changes:
     the changed variables and secrets.
 bugfixes:
   - A failed release prints a crashed task's log once, and lists the services that were rolled back once.
+  - >-
+    ``status`` no longer calls a cluster unhealthy for a volume whose first backup is not due yet.
+  - Alerts name ``monsterstack`` commands, which work in a project.
+  - >-
+    ``pipx install`` gives ``ansible-playbook``, ``ansible-vault``, ``ansible-galaxy`` and ``ansible-doc`` without
+    ``--include-deps``, which also linked the programs of other dependencies.
+  - >-
+    ``recover`` says what other clones and projects must change. The errors about a job behind a profile and about a mount
+    of the whole project name their remedies.

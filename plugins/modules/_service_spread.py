@@ -60,7 +60,9 @@ def run(module: AnsibleModule, engine: Engine) -> None:
             lines.append(f"{name}: left alone, {'; '.join(problems)} ({before})")
             continue
         if not drain.is_uneven(service, snapshot):
-            lines.append(f"{name}: is spread evenly ({before})")
+            lines.append(
+                f"{name}: is spread evenly ({before})" if before else f"{name}: has no task"
+            )
             continue
         if not drain.starts_first(service):
             lines.append(f"{name}: left alone, its updates stop the old task first ({before})")

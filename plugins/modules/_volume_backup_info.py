@@ -100,6 +100,9 @@ def main() -> None:
             services, tasks, nodes = map(engine.get, ("/services", "/tasks", "/nodes"))
             result["volumes"] = restores.mounted(services, tasks, nodes)
             result["active"] = restores.active(services, tasks)
+            result["updated"] = {
+                service["Spec"]["Name"]: epoch(service.get("UpdatedAt", "")) for service in services
+            }
             result["founded"] = epoch(engine.get("/swarm")["CreatedAt"])
         if module.params["snapshots"]:
             result.update(json.loads(node_program.program("snapshots")))

@@ -50,7 +50,7 @@ tests:
           - exp_labels: {severity: critical, node: w1}
             exp_annotations:
               summary: The node w1 is down.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
 
   - name: the alert of a dead leader lasts through a slow election
     interval: 10s
@@ -83,14 +83,14 @@ tests:
           - exp_labels: {severity: critical, node: m1}
             exp_annotations:
               summary: The node m1 is down.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
       - eval_time: 2m
         alertname: ManagersUnreachable
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: No manager answers, so the state of nodes and services is unknown.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
       - {eval_time: 2m, alertname: QuorumLost}
 
   - name: three managers lose their quorum, even during maintenance
@@ -108,7 +108,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: The managers have no quorum. Tasks keep running, but Swarm replaces none. Start the managers that are down.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
       - {eval_time: 3m, alertname: ManagersUnreachable}
 
   - name: one of three managers is unreachable
@@ -125,7 +125,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: A manager is unreachable. The quorum survives 0 more failures.
-              command: ansible-playbook playbooks/status.yml
+              command: monsterstack status
 
   - name: a maintenance dies and its lock expires
     interval: 1m
@@ -140,7 +140,7 @@ tests:
           - exp_labels: {severity: warning, node: w1}
             exp_annotations:
               summary: The maintenance of w1 did not finish, so the node gets no tasks. Repair it, then reactivate it.
-              command: ansible-playbook playbooks/maintenance.yml -e do=nothing -e node=w1
+              command: monsterstack maintenance nothing w1
 
   - name: a service loses all tasks while another stack is released
     interval: 10s
@@ -215,7 +215,7 @@ tests:
           - exp_labels: {severity: warning, stack: shop, tag: "2.0", verdict: rolled_back}
             exp_annotations:
               summary: The release 2.0 of shop ended as rolled_back.
-              command: ansible-playbook playbooks/releases.yml -e stack=shop
+              command: monsterstack releases --stack shop
       - {eval_time: 61m, alertname: ReleaseFailed}
 
   - name: a task is near its memory limit, and another has none
@@ -232,7 +232,7 @@ tests:
           - exp_labels: {severity: warning, stack: shop, service: shop_web}
             exp_annotations:
               summary: A task of shop_web uses 95% of its memory limit.
-              command: ansible-playbook playbooks/stats.yml
+              command: monsterstack stats
 
   - name: a certificate of 90 days has 10 left, and one of 6 days has 3
     interval: 1m
@@ -248,7 +248,7 @@ tests:
           - exp_labels: {severity: warning, host: a.example.com}
             exp_annotations:
               summary: The certificate of a.example.com expires in 10d 0h 0m 0s.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
 
   - name: a long-lived certificate gets two months' notice
     interval: 5m
@@ -266,7 +266,7 @@ tests:
           - exp_labels: {severity: warning, host: due}
             exp_annotations:
               summary: The certificate of due expires in 59d 0h 0m 0s.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
 
   - name: a tenth of the requests fail
     interval: 10s
@@ -281,7 +281,7 @@ tests:
           - exp_labels: {severity: critical, service: "shop-web@swarm"}
             exp_annotations:
               summary: 10% of the requests to shop-web@swarm fail.
-              command: ansible-playbook playbooks/status.yml
+              command: monsterstack status
 
   - name: a task cannot be scraped, beside a dead node and a drained one
     interval: 1m
@@ -298,7 +298,7 @@ tests:
           - exp_labels: {severity: warning, job: tasks, service: shop_web, node: w1}
             exp_annotations:
               summary: Prometheus cannot scrape shop_web on w1.
-              command: ansible-playbook playbooks/status.yml
+              command: monsterstack status
 
   - name: Slack keeps failing, and a webhook failed once
     interval: 1m
@@ -312,7 +312,7 @@ tests:
           - exp_labels: {severity: warning, integration: slack}
             exp_annotations:
               summary: Alertmanager cannot deliver by slack.
-              command: ansible-playbook playbooks/logs.yml -e stack=monitoring -e service=alertmanager
+              command: monsterstack logs alertmanager --stack monitoring
 
   - name: a disk is full, beside a read-only one
     interval: 10s
@@ -377,7 +377,7 @@ tests:
           - exp_labels: {severity: warning, node: w1}
             exp_annotations:
               summary: w1 has 5% of its memory available.
-              command: ansible-playbook playbooks/stats.yml
+              command: monsterstack stats
 
   - name: the processors are busy
     interval: 1m
@@ -391,7 +391,7 @@ tests:
           - exp_labels: {severity: warning, node: w1}
             exp_annotations:
               summary: The processors of w1 have been more than 90% busy for half an hour.
-              command: ansible-playbook playbooks/stats.yml
+              command: monsterstack stats
 
   - name: a clock is a minute ahead
     interval: 1m
@@ -429,18 +429,18 @@ tests:
           - exp_labels: {severity: critical, node: w1}
             exp_annotations:
               summary: w1 has had no good backup for 1h 50m 0s.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
           - exp_labels: {severity: critical, node: w2}
             exp_annotations:
               summary: w2 has had no good backup for 1h 40m 0s.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
       - eval_time: 10m
         alertname: BackupJobFailed
         exp_alerts:
           - exp_labels: {severity: warning, node: w2, task: backup}
             exp_annotations:
               summary: The last backup on w2 failed.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
 
   - name: one job fails and one does not start, while m2 reports an old state
     interval: 1m
@@ -460,14 +460,14 @@ tests:
           - exp_labels: {severity: warning, name: shop_mail}
             exp_annotations:
               summary: The last run of shop_mail failed, timed out or was missed.
-              command: ansible-playbook playbooks/jobs.yml -e do=logs -e job=shop_mail
+              command: monsterstack jobs logs shop_mail
       - eval_time: 20m
         alertname: ScheduledJobOverdue
         exp_alerts:
           - exp_labels: {severity: warning, name: shop_report}
             exp_annotations:
               summary: A run of shop_report is due and has not started.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
 
   - name: a release stops the database for five minutes
     interval: 1m

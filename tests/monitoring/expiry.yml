@@ -20,7 +20,7 @@ tests:
           - exp_labels: {severity: warning, registry: due}
             exp_annotations:
               summary: The certificate of the registry due expires in 59d 0h 0m 0s.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
 
   - name: two of three CAs expire
     interval: 5m
@@ -35,11 +35,11 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: The CA of the swarm expires in 59d 0h 0m 0s.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
           - exp_labels: {severity: warning, registry: due}
             exp_annotations:
               summary: The CA of due expires in 59d 0h 0m 0s.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor
 
   - name: only w2 is patched, and a scrape of w1 fails
     interval: 5m
@@ -55,7 +55,7 @@ tests:
           - exp_labels: {severity: warning, node: w1}
             exp_annotations:
               summary: w1 needs a reboot for its installed updates.
-              command: ansible-playbook playbooks/maintenance.yml -e do=patch
+              command: monsterstack maintenance patch
       - eval_time: 24h
         alertname: SecurityUpdatesPending
       - eval_time: 49h
@@ -64,7 +64,7 @@ tests:
           - exp_labels: {severity: warning, node: w1}
             exp_annotations:
               summary: w1 lacks 3 security updates.
-              command: ansible-playbook playbooks/maintenance.yml -e do=patch
+              command: monsterstack maintenance patch
 
   - name: the timer of w1 has stopped
     interval: 5m
@@ -92,4 +92,4 @@ tests:
           - exp_labels: {severity: warning, service: old, path: redis, tag: "5"}
             exp_annotations:
               summary: old runs redis:5, which gets no more security fixes.
-              command: ansible-playbook playbooks/doctor.yml
+              command: monsterstack doctor

@@ -148,7 +148,9 @@ def ages(repository: Api, now: float) -> list[dict[str, str]]:
         if not same and (is_path(name) or mounts.SYSTEM.fullmatch(volume.get("path", ""))):
             continue  # only its node knows whether it is data; the doctor reports that
         age = now - max(one["time"] for one in same) if same else None
-        if age is None:
+        if age is None and _awaits_first_backup(repository, volume, own, now):
+            shown, level, problem = "not yet", "warn", ""
+        elif age is None:
             shown, level, problem = "never", "warn", f"{name} has no backup yet: {BY_HAND}"
         elif age > repository["max_age"]:
             shown, level = f"{span(age)} ago", "bad"
@@ -159,8 +161,16 @@ def ages(repository: Api, now: float) -> list[dict[str, str]]:
     return rows
 
 
-def snapshot_lines(repository: Api) -> list[str]:
-    """Format the snapshots as a table, by volume and then oldest first."""
+def _awaits_first_backup(repository: Api, volume: Api, own: Sequence[Api], now: float) -> bool:
+    """Return whether a volume's service is newer than the last backup, and no backup is overdue."""
+    last = max((snapshot["time"] for snapshot in own), default=repository.get("founded", 0))
+    updated = repository.get("updated", {})
+    is_new = any(updated.get(service, 0) > last for service in volume.get("services", ()))
+    return is_new and bool(now - last <= repository["max_age"])
+
+
+def snapshot_lines(repository: Api, stack: str = "") -> list[str]:
+    """Format the snapshots as a table, by volume and then oldest first. Say if `stack` has none."""
     rows = [
         (
             snapshot["id"][:8],
@@ -177,4 +187,7 @@ def snapshot_lines(repository: Api) -> list[str]:
     ]
     if not rows:
         return [f"The repository has no snapshots yet. To back up now: {BY_HAND}"]
-    return table_lines([("SNAPSHOT", "TIME (UTC)", "STACK", "VOLUME", "FROM", "CLUSTER"), *rows])
+    lines = table_lines([("SNAPSHOT", "TIME (UTC)", "STACK", "VOLUME", "FROM", "CLUSTER"), *rows])
+    if stack and all(snapshot["stack"] != stack for snapshot in repository["snapshots"]):
+        lines.append(f"The stack {stack} has no snapshot. Those above are of other stacks.")
+    return lines

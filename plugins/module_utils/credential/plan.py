@@ -164,10 +164,10 @@ def make_plan(
     if here.recorded and here.recorded != cluster_id:
         plan.errors.append(
             f"{here.folder}: these are the credentials of the cluster {here.recorded}, and the "
-            f"hosts of this inventory are in {cluster_id}. Nothing was changed. Give this "
-            "inventory a folder of its own (credentials_dir), or correct the addresses of its "
-            "hosts. Only if they are this cluster's all the same: remove "
-            f"{here.folder}/{CLUSTER_FILE}."
+            f"hosts of this inventory are in {cluster_id}. Nothing was changed. If another clone "
+            f"has recovered the cluster on these hosts, remove {here.folder}/{CLUSTER_FILE}. "
+            "Otherwise correct the hosts' addresses, or give this inventory a folder of its own "
+            "(credentials_dir)."
         )
         return plan
     there = set(here.files) | set(plan.given)

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ..engine.progress import shown_name
 from ..model.api import Api
 from ..model.findings import Finding
 from ..model.nodes import GIVEN_UP
@@ -177,7 +178,7 @@ def _place(release: Release, volumes: set[str], services: list[Service], outcome
             outcome.labels[label] = chosen.node_id
             outcome.nodes = [_labelled(node, label, chosen) for node in outcome.nodes]
             what = f"folder {pinned[volume].path}" if pinned[volume].path else f"volume {volume}"
-            outcome.lines.append(f"{what}: pinned to {chosen.name}, with its services")
+            outcome.lines.append(f"{what}: pinned to {shown_name(chosen.name)}, with its services")
 
 
 def _has_any(release: Release, node: Node, pinned: Iterable[Mount]) -> bool:

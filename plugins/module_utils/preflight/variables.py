@@ -223,6 +223,16 @@ def check_values(
     ]
 
 
+def check_profiles(place: str, jobs: Iterable[str], resting: Collection[str]) -> list[Finding]:
+    """Reject the jobs of a definition.yml that are `resting`, because their profiles are off."""
+    remedy = "Add that profile to `profiles` there."
+    return [
+        error(place, f"the job {name} is a service with a profile that is not active", remedy)
+        for name in jobs
+        if name in resting
+    ]
+
+
 def check_services(named: Mapping[str, Iterable[str]], services: Collection[str]) -> list[Finding]:
     """Reject names, given as {place: names}, that are not services of the stack file."""
     return [

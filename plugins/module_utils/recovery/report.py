@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from ..backup.report import span
-from ..credential.plan import REGISTRY
+from ..credential.plan import CLUSTER_FILE, REGISTRY
 from ..engine.recovery_record import Record
 from ..model.api import Api
 from ..model.text import table_lines
@@ -18,6 +18,10 @@ from .data import Seen, Volume
 from .plan import COMMAND
 
 RESTORED, NOT_RESTORED, NO_BACKUP = "restored", "not restored", "no backup"
+OTHER_CLONES = (
+    "Other clones of this project need these hosts' addresses too, and must remove the file "
+    f"{CLUSTER_FILE} from their credentials folder."
+)
 
 
 @dataclass(frozen=True)
@@ -81,7 +85,8 @@ def lines(
         option = " -e rehearsal=true" if record.is_rehearsal else ""
         result.append("These stacks have backups, and are of other projects or were removed:")
         result += table_lines([[f"  {stack}", _age(time, now)] for stack, time in others.items()])
-        result.append(f"In each other project, run: {COMMAND}{option}")
+        advice = "In each other project, give the inventory these hosts' addresses, and run"
+        result.append(f"{advice}: {COMMAND}{option}")
     if record.is_rehearsal:
         return [*result, "This swarm stays a rehearsal, and makes no backups."]
-    return result
+    return [*result, OTHER_CLONES]

@@ -106,9 +106,15 @@ def carry(stack: StackFile, disk: Disk, as_compose: bool = False) -> None:
         except _RejectedError as problem:
             stack.findings.append(error(where, *problem.args))
         except OSError as problem:
-            text = f"{problem.filename or binds[0].shown} cannot be carried to the nodes"
-            remedy = f"Correct that, or take the mount {binds[0].shown}:{binds[0].target} out."
-            stack.findings.append(error(where, f"{text}: {problem.strerror or problem}", remedy))
+            text = f"the mount {binds[0].shown}:{binds[0].target} cannot be carried to the nodes"
+            cause = (
+                ": ".join(map(str, filter(None, [problem.filename, problem.strerror]))) or problem
+            )
+            remedy = (
+                "Correct that, or take the mount out. An override file does that with "
+                "`volumes: !reset []`, or with `volumes: !override` and the mounts that stay."
+            )
+            stack.findings.append(error(where, f"{text}: {cause}", remedy))
 
 
 def _parts(entry: Any) -> tuple[str, str, bool]:

@@ -43,7 +43,8 @@ def _addresses(application: Application, definition: Definition, domain: str) ->
             remedy = remedy[0].upper() + remedy[1:]
         else:
             remedy = f"If clients use this address, {remedy}"
-        yield warning(place, f"{address.name} does not name {domain}", remedy, "route-address")
+        text = f"{address.name} of {service.name} does not name {domain}"
+        yield warning(place, text, remedy, "route-address")
 
 
 def check(

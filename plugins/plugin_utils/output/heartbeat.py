@@ -11,6 +11,7 @@ from __future__ import annotations
 import atexit
 import re
 import sys
+import textwrap
 import threading
 import time
 from collections.abc import Sequence
@@ -24,6 +25,7 @@ from . import printing, progress
 SILENT_SECONDS, BRIEF_SILENT_SECONDS = 12.0, 30.0
 TICK_SECONDS = 0.25
 MOST_HOSTS = 8
+STATUS_WIDTH = 160
 # The name of a role's task starts with its file, as in "swarm: Join | Join the workers".
 FILE_PREFIX = re.compile(r"^(\w+: )[\w ]+ \| ")
 
@@ -77,7 +79,9 @@ class Heartbeat:
         name, since = min(running.values(), key=lambda one: one[1])
         hosts = [host for host, (task, _since) in running.items() if task == name]
         details = "; ".join(dict.fromkeys(filter(None, map(progress.status, hosts))))
-        what = details or f"{name}{on_hosts(hosts)}"
+        what = (
+            textwrap.shorten(details, STATUS_WIDTH, placeholder=" …") or f"{name}{on_hosts(hosts)}"
+        )
         # Many short tasks that change nothing are silent too.
         lead = f"still waiting ({now - since:.0f} s)" if now - since >= 3 else "still working"
         progress.event(self._display, f"{lead}: {what}")

@@ -146,7 +146,7 @@ def _thread(work: Callable[[], None]) -> threading.Thread:
     return thread
 
 
-def _node_names(task_vars: Mapping[str, Any]) -> dict[str, str]:
+def node_names(task_vars: Mapping[str, Any]) -> dict[str, str]:
     """Return the environment for `wire.shown_name`; it is empty if no node has a second name."""
     groups, pairs = task_vars.get("groups") or {}, []
     for name in [*groups.get("managers", ()), *groups.get("workers", ())]:
@@ -208,7 +208,7 @@ def following(
             event(action._display, live_site.line(text, task_vars or {}))
 
     follower, environment = Follower(run, relay or receive), task.environment
-    added = {wire.VARIABLE: follower.pipe, **_node_names(task_vars or {})}
+    added = {wire.VARIABLE: follower.pipe, **node_names(task_vars or {})}
     task.environment = [*(environment or []), added]
     try:
         yield

@@ -26,7 +26,7 @@ from ...module_utils.preflight.edge import check_edge_values
 from ...module_utils.preflight.inventory import check_tags
 from ...module_utils.preflight.refusals import typed_replicas
 from ...module_utils.preflight.stacks import check_pins
-from ...module_utils.preflight.variables import check_overrides, check_services
+from ...module_utils.preflight.variables import check_overrides, check_profiles, check_services
 from ...module_utils.release.from_record import from_record
 from ...module_utils.release.inputs import (
     Asked,
@@ -242,6 +242,7 @@ def describe(
             ):
                 places = {f"{folder}/{FILE}: {VARIABLE}.{part}": of for part, of in named.items()}
                 findings += check_services(places, known)
+            findings += check_profiles(f"{folder}/{FILE}", definition.jobs, plain.read.resting)
     if (
         asked.tag is not None
         and not findings

@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
+import os
 from abc import abstractmethod
 from collections.abc import Mapping
 from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..output import progress
 from ..runtime import node_cache
 
 
@@ -23,6 +25,8 @@ class StackAction(ActionBase):
     ) -> dict[str, Any]:
         super().run(tmp, task_vars)
         self.variables = task_vars or {}
+        # The task has a process of its own, whose messages name nodes as the inventory does.
+        os.environ.update(progress.node_names(self.variables))
         return self.work()
 
     @abstractmethod

@@ -92,4 +92,4 @@ class _Disk:
 
 
 def _problem(path: Path, text: str) -> OSError:
-    return OSError(errno.EINVAL, text, str(path))
+    return OSError(errno.EINVAL, text, os.path.normpath(path))

@@ -9,7 +9,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: PostgreSQL has no primary, and takes no writes.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       - alert: PostgresUnreachable
         expr: max by (application) (postgres_proxies - postgres_proxies_working) > 0
@@ -17,7 +17,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: PostgreSQL has a primary, but connections through a proxy of the stack {{ $labels.application }} fail.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       - alert: PostgresMemberMissing
         expr: max(postgres_members - postgres_members_in_service) > 0
@@ -25,7 +25,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A member of PostgreSQL does not replicate, so the next failure stops all writes.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       - alert: PostgresReplicaBehind
         expr: max(postgres_replica_lag_bytes) > 256 * 2^20
@@ -33,7 +33,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A replica of PostgreSQL is more than 256 MiB behind, so a failover would take longer.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       - alert: PostgresArchiveStalled
         expr: max(postgres_archive_waiting_seconds) > 300
@@ -41,7 +41,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: WAL does not reach PostgreSQL's repository, and fills the primary's disk.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       - alert: PostgresBackupFailed
         expr: max(postgres_backup_failed) == 1 or max(postgres_backup_age_seconds) > 2 * 86400
@@ -49,7 +49,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: PostgreSQL's backup fails, or is older than two days.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       - alert: PostgresDrillFailed
         expr: max(postgres_drill_failed) == 1
@@ -57,4 +57,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: PostgreSQL's backups could not be restored in the last drill.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor

@@ -31,7 +31,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The node {{ $labels.node }} is down.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       # With fewer than three managers every maintenance of one interrupts the quorum.
       - alert: QuorumLost
@@ -42,7 +42,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The managers have no quorum. Tasks keep running, but Swarm replaces none. Start the managers that are down.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       - alert: ManagersUnreachable
         expr: max(swarm_api_up == 0 unless max_over_time(swarm_quorum_lost[1m]) == 1) unless cluster:planned_work
@@ -50,7 +50,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No manager answers, so the state of nodes and services is unknown.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       - alert: QuorumAtRisk
         expr: max(swarm_quorum_margin and swarm_managers_reachable < swarm_managers) unless cluster:planned_work
@@ -58,7 +58,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A manager is unreachable. The quorum survives {{ $value }} more failures.
-          command: ansible-playbook playbooks/status.yml
+          command: monsterstack status
 
       - alert: NodeLeftInMaintenance
         expr: max by (node) (swarm_node_maintenance) == 1 unless on () cluster:planned_work
@@ -66,7 +66,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The maintenance of {{ $labels.node }} did not finish, so the node gets no tasks. Repair it, then reactivate it.
-          command: ansible-playbook playbooks/maintenance.yml -e do=nothing -e node={{ $labels.node }}
+          command: monsterstack maintenance nothing {{ $labels.node }}
 
       - alert: ServiceDown
         expr: >-
@@ -113,7 +113,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The release {{ $labels.tag }} of {{ $labels.stack }} ended as {{ $labels.verdict }}.
-          command: ansible-playbook playbooks/releases.yml -e stack={{ $labels.stack }}
+          command: monsterstack releases --stack {{ $labels.stack }}
 
       - alert: TaskNearMemoryLimit
         expr: >-
@@ -122,7 +122,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A task of {{ $labels.service }} uses {{ $value | humanizePercentage }} of its memory limit.
-          command: ansible-playbook playbooks/stats.yml
+          command: monsterstack stats
 
       # A certificate is renewed when a third of its life is left, so at a quarter the renewal is late.
       # One that lives for over 180 days is usually renewed by a person, who needs more notice.
@@ -136,7 +136,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The certificate of {{ $labels.host }} expires in {{ $value | humanizeDuration }}.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       # The maintenance page answers 503 on purpose.
       - alert: EdgeErrors
@@ -148,7 +148,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.service }} fail."
-          command: ansible-playbook playbooks/status.yml
+          command: monsterstack status
 
       - alert: TargetDown
         expr: >-
@@ -159,7 +159,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Prometheus cannot scrape {{ or $labels.service $labels.job }}{{ with $labels.node }} on {{ . }}{{ end }}.
-          command: ansible-playbook playbooks/status.yml
+          command: monsterstack status
 
       - alert: NotificationsFailing
         expr: max by (integration) (increase(alertmanager_notifications_failed_total[5m])) > 0
@@ -167,4 +167,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Alertmanager cannot deliver by {{ $labels.integration }}.
-          command: ansible-playbook playbooks/logs.yml -e stack=monitoring -e service=alertmanager
+          command: monsterstack logs alertmanager --stack monitoring

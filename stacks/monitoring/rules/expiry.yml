@@ -16,7 +16,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The certificate of the registry {{ $labels.registry }} expires in {{ $value | humanizeDuration }}.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       - alert: AuthorityExpiring
         expr: min by (registry) (swarm_registry_ca_expiry_timestamp_seconds or swarm_ca_expiry_timestamp_seconds) - time() < 60 * 86400
@@ -24,7 +24,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The CA of {{ or $labels.registry "the swarm" }} expires in {{ $value | humanizeDuration }}.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       # With last_over_time, a failed scrape does not restart the wait.
       - alert: RebootRequired
@@ -33,7 +33,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} needs a reboot for its installed updates."
-          command: ansible-playbook playbooks/maintenance.yml -e do=patch
+          command: monsterstack maintenance patch
 
       # Automatic updates get two nights.
       - alert: SecurityUpdatesPending
@@ -42,7 +42,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} lacks {{ $value }} security updates."
-          command: ansible-playbook playbooks/maintenance.yml -e do=patch
+          command: monsterstack maintenance patch
 
       - alert: HostMetricsStale
         expr: time() - max by (node) (swarm_host_checked_timestamp_seconds) > 6 * 3600
@@ -82,4 +82,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.service }} runs {{ $labels.path }}:{{ $labels.tag }}, which gets no more security fixes."
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor

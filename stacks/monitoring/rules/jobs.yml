@@ -9,7 +9,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The last run of {{ $labels.name }} failed, timed out or was missed.
-          command: ansible-playbook playbooks/jobs.yml -e do=logs -e job={{ $labels.name }}
+          command: monsterstack jobs logs {{ $labels.name }}
 
       - alert: ScheduledJobOverdue
         expr: >-
@@ -19,4 +19,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A run of {{ $labels.name }} is due and has not started.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor

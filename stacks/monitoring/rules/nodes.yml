@@ -40,7 +40,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} has {{ $value | humanizePercentage }} of its memory available."
-          command: ansible-playbook playbooks/stats.yml
+          command: monsterstack stats
 
       - alert: CpuBusy
         expr: avg by (node) (rate(node_cpu_seconds_total{mode="idle"}[5m])) < 0.1
@@ -48,7 +48,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The processors of {{ $labels.node }} have been more than 90% busy for half an hour.
-          command: ansible-playbook playbooks/stats.yml
+          command: monsterstack stats
 
       # A scrape may take 10 seconds, which would count as skew.
       - alert: ClockSkew
@@ -68,7 +68,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.node }} has had no good backup for {{ $value | humanizeDuration }}."
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       - alert: BackupJobFailed
         expr: max by (node, task) (swarm_backup_failed) == 1
@@ -76,4 +76,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The last {{ $labels.task }} on {{ $labels.node }} failed.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor

@@ -9,7 +9,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The node {{ $labels.node }} is down. It runs Prometheus, so no other alert is sent until it is back.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor
 
       # This also fires if the node's failure costs the quorum, because no manager then reports the node as down.
       - alert: MonitoringDown
@@ -18,4 +18,4 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Prometheus or Alertmanager on {{ $labels.node }} does not respond, so no other alert is sent.
-          command: ansible-playbook playbooks/doctor.yml
+          command: monsterstack doctor

@@ -270,6 +270,37 @@ def test_the_doctor_reports_backup_age_failed_drills_and_a_missing_timer(info, e
     assert all(text in one.problem for one, (_level, text) in zip(found, expected, strict=True))
 
 
+FIRST_BACKUPS = {
+    "newer than the last backup": ([3.5], 0, 3.7, False),
+    "passed over by the last backup": ([3.5], 0, 3.2, True),
+    "the backups are overdue": ([2], 0, 3.7, True),
+    "a recovered swarm": ([], 3.5, 3.7, False),
+    "a swarm that never made one": ([], 0, 3.7, True),
+}
+
+
+@pytest.mark.parametrize(
+    ("backups", "founded", "updated", "is_problem"), FIRST_BACKUPS.values(), ids=FIRST_BACKUPS
+)
+def test_a_new_volume_is_no_problem_until_a_backup_is_due(backups, founded, updated, is_problem):
+    repository = {
+        "snapshots": [{"volume": "shop_data", "time": day * DAY} for day in backups],
+        "volumes": {"shop_new": {"stacks": ["shop"], "services": ["shop_web"]}},
+        "updated": {"shop_web": updated * DAY},
+    }
+    repository |= {"founded": founded * DAY, "exclude": [], "max_age": DAY}
+    (row,) = watch.ages(repository, 4 * DAY)
+    assert bool(row["problem"]) is is_problem
+
+
+def test_the_list_says_that_the_named_stack_has_no_snapshot():
+    snapshot = {"id": "a" * 8, "time": DAY, "stack": "shop", "volume": "shop_data", "host": "m1"}
+    listed = watch.snapshot_lines({"snapshots": [snapshot]}, "shop")
+    *table, remark = watch.snapshot_lines({"snapshots": [snapshot]}, "staging")
+    assert table == listed
+    assert remark.startswith("The stack staging has no snapshot.")
+
+
 def test_the_status_has_the_age_of_each_volume():
     taken = [{"volume": "shop_data", "time": DAY}, {"volume": "shop_files", "time": 3.5 * DAY}]
     repository = {"snapshots": taken, "exclude": ["*_cache"], "max_age": DAY}

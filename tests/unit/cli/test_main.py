@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import pty
+import re
 import shlex
 import subprocess
 import sys
@@ -415,6 +416,17 @@ def test_rewritten_advice_starts_the_same_run(playbook):
     advice = playbook + "".join(f" -e {name}={value}" for name, value in values.items())
     run = invoke(reworded(advice, Invocation()).removeprefix("monsterstack "))
     assert (f"{run.playbook}.yml", run.variables) == (playbook, values), run.output
+
+
+def test_the_commands_of_the_alerts_work_in_a_project():
+    files = Path(__file__).parents[3].glob("stacks/monitoring/*/*.yml")
+    rules = "".join(file.read_text() for file in files)
+    assert "ansible-playbook" not in rules
+    commands = set(re.findall(r"command: monsterstack (.*)", re.sub(r"{{.*?}}", "w1", rules)))
+    assert "doctor" in commands
+    for command in commands - {"logs alertmanager --stack monitoring"}:  # it starts no playbook
+        run = invoke(command + (" --yes" if "maintenance" in command else ""))
+        assert run.playbook == command.split()[0], run.output
 
 
 @starts_ansible

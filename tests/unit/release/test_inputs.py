@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.variables import (
+    check_profiles,
     check_services,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.rollback import (
@@ -288,3 +289,9 @@ def test_unknown_service_names_in_a_definition_are_rejected() -> None:
         "images: the stack file has no service nobody. It has web, cache.",
         "settings: the stack file has no service wbe. Did you mean web?",
     ]
+
+
+def test_a_job_behind_a_profile_is_rejected_with_the_remedy() -> None:
+    (finding,) = check_profiles("definition.yml", ["migrate", "nightly"], {"nightly", "debug"})
+    assert "nightly" in finding.problem
+    assert "`profiles`" in finding.remedy
