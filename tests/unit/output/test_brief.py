@@ -26,7 +26,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import 
 from tests.unit.playing import CONCISE
 from tests.unit.release.test_recordings import CONVERGED, UPDATE, WEB, release
 from tests.unit.rollout.test_verdict import GOOD, NODES, NOW, OLD, service, task
-from tests.unit.stand_ins import Stage
+from tests.unit.stand_ins import OURS, Stage
 
 SERVICES = ("api", "beat", "nightly", "worker")
 
@@ -153,3 +153,41 @@ def test_a_deploy_is_brief_unless_it_is_verbose_or_dry(tmp_path, monkeypatch, wa
     rest = details if way == "plain" else printed
     assert set(changes.lines(EDIT)) <= set(rest)
     assert any(re.match(r"m1 +: ok=\d+ ", line) for line in rest)
+
+
+# It ends only when the controller has read its first messages.
+WATCHER = """
+import time
+from pathlib import Path
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.detail import Detail
+
+module = AnsibleModule({})
+progress.event(Detail("1/1 replicas"))
+progress.event("shop", progress.LIVE)
+progress.event("    web | KeyError", progress.LOG)
+for _try in range(600):
+    if list(Path.home().glob(".ansible/tmp/*/monsterstack-logs")):
+        module.exit_json(changed=False)
+    time.sleep(0.1)
+module.fail_json(msg="no log")
+"""
+
+
+@pytest.mark.extended
+def test_a_crash_after_the_site_went_live_is_printed_once(tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    stage = Stage(tmp_path, {}, modules={"_volume_restore": WATCHER})
+    stage.callback = CONCISE
+    failure = ["Rolled back.", "    web | KeyError"]
+    tasks = [{f"{OURS}._volume_restore": {}}, {f"{OURS}.say": {"refuse": True, "lines": failure}}]
+    plays = [{"hosts": "all", "gather_facts": False, "tasks": tasks}]
+    stage._put(stage.swarm / "playbooks/deploy.yml", json.dumps(plays))
+    inputs = {"stacks": {"shop": {"routes": {"web": {}}, "hosts": ["shop.test"]}}}
+    done = stage.play("deploy.yml", preflight_inputs=inputs)
+    assert "shop is live at https://shop.test/" in done.output
+    assert (done.output.count("KeyError"), done.output.count("replicas")) == (1, 0), done.output
+    result = json.loads((tmp_path / "artifacts/deploy/result.json").read_text())
+    assert result["errors"] == failure
+    assert result["details"][0].endswith("1/1 replicas")

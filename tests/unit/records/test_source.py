@@ -17,6 +17,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.compari
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import StackConfig
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import release_source
 from tests.specimens.files import loaded
+from tests.unit.release.test_recordings import UPDATE, release
 
 FIX = {"commit": "f" * 40, "subject": "Fix the total", "has_edits": False}
 NEWER = {"commit": "a" * 40, "subject": "Add a page", "has_edits": True}
@@ -114,3 +115,13 @@ def test_variables_are_recorded_by_name_only(project):
     )
     entry = {"action": "changed", "changes": changes.changed_settings(before, after)["web"]}
     assert options(project, {"web": entry})["variables"] == ["KEY", "NEW", "OLD"]
+
+
+@pytest.mark.extended
+def test_a_deploy_records_its_checkout(tmp_path):
+    git(tmp_path, "init")
+    git(tmp_path, "commit", "--allow-empty", "-m", "Show {{ 1 + 1 }}")
+    done = release(tmp_path, *UPDATE)
+    assert done.code == 0, done.output
+    (source,) = (call["args"]["source"] for call in done.calls if "source" in call["args"])
+    assert (source["subject"], source["has_edits"]) == ("Show {{ 1 + 1 }}", True)
