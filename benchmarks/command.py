@@ -14,8 +14,11 @@ import subprocess
 import sys
 import time
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.containers import (
+    SERVICE_LABEL,
+)
 from monsterstack.access import Access
-from monsterstack.live.cluster import SERVICE_LABEL, Cluster
+from monsterstack.live.cluster import Cluster
 from monsterstack.live.inventory import Inventory
 from monsterstack.project import Project
 

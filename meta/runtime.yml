@@ -45,7 +45,6 @@ action_groups:
     - _stack_hold
     - _stack_lint
     - _stack_lock
-    - _stack_logs_info
     - _stack_obstacles
     - _stack_release
     - _stack_secrets
@@ -61,7 +60,6 @@ action_groups:
     - _swarm_twins
     - _swarm_unlock
     - _task_cause_info
-    - _task_stats_info
     - _volume_backup_info
     - _volume_copy
     - _volume_import
@@ -124,8 +122,6 @@ plugin_routing:
       action_plugin: monsterstack.swarm._service_spread
     _stack_adoption:
       action_plugin: monsterstack.swarm._print_failure
-    _stack_logs_info:
-      action_plugin: monsterstack.swarm._print_failure
     _stack_secrets:
       action_plugin: monsterstack.swarm._print_failure
     _stack_state:
@@ -140,7 +136,7 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _swarm_unlock:
       action_plugin: monsterstack.swarm._print_failure
-    _task_stats_info:
+    _containers:
       action_plugin: monsterstack.swarm._print_failure
     _registry_prune:
       action_plugin: monsterstack.swarm._service_spread

@@ -15,12 +15,11 @@
     - name: Continue even if no node responds
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
-    - name: List each node's containers
-      community.docker.docker_host_info:
-        containers: true
-        containers_filters:
-          label: "com.docker.swarm.service.name={{ __stack }}_{{ service }}"
-          status: running
+    - name: Look for a container on each node
+      monsterstack.swarm._containers:
+        operation: find
+        stack: "{{ __stack }}"
+        service: "{{ service }}"
       register: __tasks_here
 
     # One node with a task is enough.
@@ -33,8 +32,8 @@
   gather_facts: false
   vars_files: [vars/common.yml]
   vars:
-    __with_task: "{{ __nodes | map('extract', hostvars) | selectattr('__tasks_here.containers', 'defined')
-      | selectattr('__tasks_here.containers') | map(attribute='inventory_hostname') | first | default('') }}"
+    __with_task: "{{ __nodes | map('extract', hostvars) | selectattr('__tasks_here.container', 'defined')
+      | map(attribute='inventory_hostname') | first | default('') }}"
   tasks:
     - name: Fail if no task runs
       monsterstack.swarm.say:
@@ -42,26 +41,16 @@
         lines: No responding node runs a task of {{ __stack }}_{{ service }}. The playbook status.yml shows what runs, and where.
       when: not __with_task
 
-    # Ansible rejects a result that is not UTF-8, so iconv drops such bytes.
     - name: Run the command
-      ansible.builtin.command:
-        argv:
-          - bash
-          - -c
-          - docker exec "$1" sh -c "$2" > >(iconv -c -f UTF-8 -t UTF-8) 2> >(iconv -c -f UTF-8 -t UTF-8 >&2)
-          - exec
-          - "{{ __tasks_here.containers[0].Id }}"
-          - "{{ lookup('monsterstack.swarm._typed_phrase', 'cmd') }}"
-        expand_argument_vars: false
+      monsterstack.swarm._containers:
+        operation: exec
+        container: "{{ __tasks_here.container }}"
+        command: "{{ lookup('monsterstack.swarm._typed_phrase', 'cmd') }}"
       register: __ran
-      changed_when: true
-      # The exit code is the command's: the next task ends with it.
-      failed_when: __ran.rc is not defined
 
     - name: Print the output
       monsterstack.swarm.say:
-        refuse: "{{ __ran.rc != 0 }}"
+        refuse: "{{ __ran.code != 0 }}"
         quoted: true
-        lines: "{{ __ran.stdout_lines + __ran.stderr_lines + (['exit code ' ~ __ran.rc ~ ', in ' ~ __tasks_here.containers[0].Names[0][1:]
-          ~ ' on ' ~ inventory_hostname] if __ran.rc else []) }}"
+        lines: "{{ __ran.lines + (['exit code ' ~ __ran.code ~ ', in ' ~ __tasks_here.name ~ ' on ' ~ inventory_hostname] if __ran.code else []) }}"
       when: __ran is not skipped  # a dry run runs nothing

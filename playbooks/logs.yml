@@ -16,7 +16,9 @@
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Read the stack's logs
-      monsterstack.swarm._stack_logs_info:
+      monsterstack.swarm._containers:
+        operation: logs
+        node: "{{ inventory_hostname }}"
         stack: "{{ __stack }}"
         service: "{{ service | default('') }}"
         since: "{{ since | default(omit) }}"
@@ -24,7 +26,7 @@
         lines: "{{ lines | default(200) }}"
       vars:
         __skip_unreachable: true
-      register: __stack_logs
+      register: __containers
 
 - name: Show the logs
   hosts: localhost
@@ -32,8 +34,9 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Print the logs in time order, or fail if no node knows the name
-      monsterstack.swarm.say:
-        refuse: "{{ __nodes | map('extract', hostvars) | selectattr('__stack_logs.lines', 'defined')
-          | map(attribute='__stack_logs.exists', default=true) | select | length == 0 }}"
-        quoted: true
-        lines: "{{ hostvars | monsterstack.swarm._merged_logs(__nodes, lines | default(200), service | default('')) }}"
+      monsterstack.swarm._containers_report:
+        operation: logs
+        nodes: "{{ __nodes }}"
+        stack: "{{ __stack }}"
+        service: "{{ service | default('') }}"
+        lines: "{{ lines | default(200) }}"

@@ -14,10 +14,11 @@
       ansible.builtin.import_tasks: tasks/nodes_only.yml
 
     - name: Sample the containers
-      monsterstack.swarm._task_stats_info:
+      monsterstack.swarm._containers:
+        operation: stats
         stack: "{{ stack | default('') }}"
         service: "{{ service | default('') }}"
-      register: __task_stats
+      register: __containers
 
 - name: Show the table
   hosts: localhost
@@ -25,7 +26,9 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Print each task's usage and limits
-      monsterstack.swarm._stats_report:
+      monsterstack.swarm._containers_report:
+        operation: stats
         nodes: "{{ __nodes }}"
-        wanted: "{{ [stack | default(''), service | default('')] | select | join('_') }}"
+        stack: "{{ stack | default('') }}"
+        service: "{{ service | default('') }}"
         report: "{{ [__run.here, report | default('artifacts/stats.json') | expanduser] | path_join }}"

@@ -4,19 +4,22 @@ from __future__ import annotations
 
 import queue
 import threading
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
 import click
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import containers
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.containers import (
+    SERVICE_LABEL,
+)
 
 from ..collection import PROGRAM, closest
 from .inventory import Inventory
 from .ssh import Host, NodeError, Session
 from .terminal import note, printable, spawn
 
-STACK_LABEL = "com.docker.stack.namespace"
-SERVICE_LABEL = "com.docker.swarm.service.name"
 # The likeliest node has this long to respond before the others are asked too.
 HEAD_START_SECONDS = 2.0
 
@@ -34,13 +37,8 @@ class Cluster:
     def hosts(self, node: str | None = None) -> list[Host]:
         hosts = {host.name: host for host in self.inventory.hosts}
         if node is not None and node not in hosts:
-            raise unknown("node", node, hosts)
+            raise click.ClickException(printable(containers.unknown("node", node, hosts)))
         return [hosts[node]] if node else list(hosts.values())
-
-    def filters(self, service: str = "") -> Api:
-        """Return the engine's filter for the stack's containers, or for those of one service."""
-        of_service = f"{SERVICE_LABEL}={self.stack}_{service}"
-        return {"label": [of_service if service else f"{STACK_LABEL}={self.stack}"]}
 
     def manager(self) -> tuple[Session, list[Api]]:
         """Return a session with a manager that has a quorum, and all services."""
@@ -57,9 +55,8 @@ class Cluster:
         def search(session: Session) -> str | None:
             listed = session.get("/containers/json", filters={"label": [SERVICE_LABEL]})
             running.extend(listed)
-            own = [item for item in listed if item["Labels"][SERVICE_LABEL] == name]
-            own.sort(key=lambda item: "starting" in item["Status"] or "unhealthy" in item["Status"])
-            return own[0]["Id"] if own else None
+            chosen = containers.healthiest(listed, name)
+            return chosen["Id"] if chosen else None
 
         last = self.inventory.last_node(name)
         hosts = sorted(self.hosts(node), key=lambda host: host.name != last)
@@ -77,14 +74,10 @@ class Cluster:
 
     def select(self, services: Iterable[Api], service: str = "") -> dict[str, Api]:
         """Return the stack's services, or the named one, by short name. Reject a wrong name."""
-        stacks: dict[str, dict[str, Api]] = {}
-        for item in services:
-            if stack := (item["Spec"].get("Labels") or {}).get(STACK_LABEL):
-                stacks.setdefault(stack, {})[item["Spec"]["Name"].removeprefix(f"{stack}_")] = item
-        if not (own := stacks.get(self.stack)):
-            raise unknown("stack", self.stack, stacks)
-        if service and service not in own:
-            raise unknown("service", service, own)
+        stacks = containers.by_stack(services)
+        if problem := containers.wrong_name(self.stack, service, stacks):
+            raise click.ClickException(printable(problem))
+        own = stacks[self.stack]
         return {service: own[service]} if service else own
 
     def check_names(self, service: str) -> None:
@@ -95,12 +88,6 @@ class Cluster:
             return
         session.close()
         self.select(services, service)
-
-
-def unknown(kind: str, name: str, known: Collection[str]) -> click.ClickException:
-    meant = closest(name, known)
-    hint = f"Did you mean {meant}?" if meant else f"Known: {', '.join(sorted(known)) or 'none'}."
-    return click.ClickException(printable(f"There is no {kind} {name}. {hint}"))
 
 
 def first_result(

@@ -79,11 +79,14 @@ class Logs(PlaybookCommand):
     def _run(self, /, **params: Any) -> None:
         if not params["follow"]:
             return super()._run(**params)
+        from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.logs import (
+            Selection,
+        )
         from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
             compose_values,
         )
 
-        from .follow import Selection, follow
+        from .follow import follow
 
         values = Request.parse(self._command, params).values
         try:

@@ -8,9 +8,13 @@ import select
 import signal
 from collections.abc import Sequence
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.node_program import (
+    CHUNK,
+    Frame,
+)
+
 from . import terminal
 from .cluster import Cluster
-from .remote import CHUNK, Frame
 from .ssh import Session
 
 SHELL = ("sh", "-c", "if command -v bash >/dev/null; then exec bash; else exec sh; fi")

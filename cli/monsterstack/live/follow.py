@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import os
 import queue
 import time
 from collections import Counter, defaultdict, deque
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
 
 import click
 
@@ -17,24 +15,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics imp
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import epoch
 
 from .cluster import Cluster
-from .remote import Frame
-from .ssh import Host, NodeError, Session, target
+from .ssh import Host, NodeError, Session
 from .terminal import exit_on_closed_pipe, note, printable, show, spawn
 
 COLOURS = ("cyan", "yellow", "green", "magenta", "blue", "bright_cyan", "bright_magenta")
 RETRY_SECONDS = 2
 # After the first node's past lines, those of the others are awaited this long, to sort them.
 HISTORY_SECONDS = 5
-
-
-@dataclass(frozen=True)
-class Selection:
-    """The lines to show. `count` and `seconds` limit those of the past."""
-
-    service: str
-    grep: str
-    count: int
-    seconds: float | None
 
 
 class Cursor:
@@ -67,15 +54,12 @@ class Cursor:
 
 
 class NodeLog:
-    """The lines of one node. `tasks` has the names of its containers by ID."""
+    """The lines of one node, each only once."""
 
-    def __init__(self, cluster: Cluster, host: Host, selection: Selection) -> None:
-        self._stack, self._host, self._selection = cluster.stack, host, selection
-        filters = cluster.filters(selection.service)
-        self._listing = target("/containers/json", all=True, filters=filters)
+    def __init__(self, stack: str, host: Host, selection: logs.Selection) -> None:
+        self._host, self._count = host, selection.count
         self._cursors: defaultdict[str, Cursor] = defaultdict(Cursor)
-        self._start = ""
-        self.tasks: dict[str, str] = {}
+        self.reader = logs.Reader(stack, host.name, selection, note)
 
     def run(
         self, histories: queue.Queue[list[logs.Line] | None], live: queue.Queue[logs.Line]
@@ -87,7 +71,7 @@ class NodeLog:
                 with contextlib.closing(Session(self._host)) as session:
                     if is_lost:
                         session.get("/version")
-                        past = [] if self._start else self._history(session)
+                        past = [] if self.reader.start else self._history(session)
                         note(f"{self._host.name} responds again.")
                         is_lost = False
                         for line in past:
@@ -99,51 +83,27 @@ class NodeLog:
             except NodeError as problem:
                 if not is_lost:
                     note(problem)
-                    if not self._start:
+                    if not self.reader.start:
                         histories.put(None)
                 is_lost = True
             time.sleep(RETRY_SECONDS)
 
     def _history(self, session: Session) -> list[logs.Line]:
-        wanted = self._selection
         self._cursors.clear()
-        tail = "all" if wanted.grep else str(wanted.count)
-        session.request(
-            "history", listing=self._listing, seconds=wanted.seconds, tail=tail, grep=wanted.grep
-        )
-        return logs.newest(self._lines(session), wanted.count)
+        return logs.newest(self._new(self.reader.history(session)), self._count)
 
     def _follow(self, session: Session) -> Iterator[logs.Line]:
-        session.request(
-            "follow",
-            listing=self._listing,
-            start=self._start,
-            cursors={container: cursor.resume() for container, cursor in self._cursors.items()},
-            grep=self._selection.grep,
-        )
-        return self._lines(session)
+        cursors = {container: cursor.resume() for container, cursor in self._cursors.items()}
+        return self._new(self.reader.follow(session, cursors))
 
-    def _lines(self, session: Session) -> Iterator[logs.Line]:
-        for kind, data in session.frames():
-            if kind == Frame.LINE:
-                prefix, _space, text = data.partition(b" ")
-                container = prefix.decode()
-                for line in logs.read_lines([text], self.tasks[container]):
-                    is_new = self._cursors[container].advance(line)
-                    if is_new and self._selection.grep in line["text"]:
-                        yield line
-            elif kind == Frame.CONTAINER:
-                listed = json.loads(data)
-                task = logs.task_name(self._stack, listed["Labels"])
-                self.tasks[listed["Id"]] = f"{task} {self._host.name}"
-            elif kind == Frame.RESULT:
-                self._start = json.loads(data)
-            else:
-                note(f"{self._host.name}: {logs.plain(data)}")
+    def _new(self, lines: Iterable[tuple[str, logs.Line]]) -> Iterator[logs.Line]:
+        for container, line in lines:
+            if self._cursors[container].advance(line):
+                yield line
 
 
 class Printer:
-    """Prints lines in the format of logs.yml, with a colour for each task."""
+    """Prints lines with a colour for each task."""
 
     def __init__(self) -> None:
         self._is_coloured = os.isatty(1) and not os.environ.get("NO_COLOR")
@@ -153,23 +113,23 @@ class Printer:
     def print(self, lines: list[logs.Line]) -> None:
         self._width = max([self._width, *(len(line["task"]) for line in lines)])
         for line in lines:
-            prefix = printable(f"{line['when'][:23]}Z {line['task']:{self._width}} |")
+            prefix = printable(logs.prefix(line, self._width))
             if self._is_coloured:
                 unused = COLOURS[len(self._colours) % len(COLOURS)]
                 prefix = click.style(prefix, fg=self._colours.setdefault(line["task"], unused))
             show(f"{prefix} {line['text']}")
 
 
-def follow(cluster: Cluster, selection: Selection) -> None:
+def follow(cluster: Cluster, selection: logs.Selection) -> None:
     exit_on_closed_pipe()
     histories: queue.Queue[list[logs.Line] | None] = queue.Queue()
     live: queue.Queue[logs.Line] = queue.Queue(1000)  # a slow reader slows the nodes' sending
-    nodes = [NodeLog(cluster, host, selection) for host in cluster.hosts()]
+    nodes = [NodeLog(cluster.stack, host, selection) for host in cluster.hosts()]
     for node in nodes:
         spawn(node.run, histories, live)
     printer = Printer()
     printer.print(logs.newest(_await_histories(histories, len(nodes)), selection.count))
-    if not any(node.tasks for node in nodes):
+    if not any(node.reader.tasks for node in nodes):
         cluster.check_names(selection.service)
         note("Waiting for a task to start.")
     while True:

@@ -9,8 +9,12 @@ import threading
 
 import click
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.node_program import (
+    CHUNK,
+    Frame,
+)
+
 from .cluster import Cluster
-from .remote import CHUNK, Frame
 from .ssh import Session
 from .terminal import note, show, spawn
 

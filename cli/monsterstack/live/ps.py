@@ -7,14 +7,18 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
 from datetime import datetime
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import containers
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.node_session import (
+    target,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.node_names import (
     KnownHost,
     inventory_names,
 )
 
 from ..collection import table_lines
-from .cluster import SERVICE_LABEL, Api, Cluster
-from .ssh import Host, NodeError, Session, target
+from .cluster import Api, Cluster
+from .ssh import Host, NodeError, Session
 from .terminal import note
 from .views import Poll, View
 
@@ -59,7 +63,11 @@ class Tasks:
         else:
             self._manager, services = self._cluster.manager()
         own = self._cluster.select(services, self._service)
-        targets = [target("/tasks", filters=self._cluster.filters()), "/nodes", "/info"]
+        targets = [
+            target("/tasks", filters=containers.filters(self._cluster.stack)),
+            "/nodes",
+            "/info",
+        ]
         tasks, nodes, info = self._manager.call("get", targets=targets)
         ids = {self._manager.host.name: info["Swarm"]["NodeID"]}
         shown = _node_names(nodes, self._cluster.hosts(), ids)
@@ -68,10 +76,10 @@ class Tasks:
         return _view(listed_tasks(tasks, names, shown, self._with_ended), down, quorum=True)
 
     def _containers(self, session: Session) -> list[Task]:
-        filters, tasks = self._cluster.filters(self._service), []
+        filters, tasks = containers.filters(self._cluster.stack, self._service), []
         for container in session.get("/containers/json", all=self._with_ended, filters=filters):
             labels = container["Labels"]
-            if SERVICE_LABEL not in labels:
+            if containers.SERVICE_LABEL not in labels:
                 continue
             service, slot, task = labels["com.docker.swarm.task.name"].rsplit(".", 2)
             tasks.append(

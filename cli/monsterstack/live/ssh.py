@@ -1,4 +1,4 @@
-"""Start remote.py on a node through SSH and sudo, and exchange frames with it."""
+"""Start node_program.py on a node through SSH and sudo, and exchange frames with it."""
 
 from __future__ import annotations
 
@@ -13,16 +13,23 @@ import shlex
 import socket
 import subprocess
 import threading
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlencode
 
 import click
 
-from . import remote
-from .remote import CHUNK, HEADER, Frame
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import node_program
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.node_program import (
+    CHUNK,
+    HEADER,
+    Frame,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.node_session import (
+    NodeSession,
+)
+
 from .terminal import printable
 
 READY = "monsterstack-ready"
@@ -119,8 +126,8 @@ def _options(**values: object) -> list[str]:
     return [word for name, value in values.items() if value for word in ("-o", f"{name}={value}")]
 
 
-class Session:
-    """One run of remote.py. One thread receives, and any may send. Raises NodeError."""
+class Session(NodeSession):
+    """One run of node_program.py. One thread receives, and any may send. Raises NodeError."""
 
     def __init__(self, host: Host) -> None:
         if host.rejections:  # more attempts could lock the account
@@ -129,7 +136,7 @@ class Session:
         self._received, self._errors = bytearray(), b""
         self._sending, self._sent_password = threading.Lock(), False
         # The program arrives as input, which keeps it out of sudo's log.
-        source = Path(remote.__file__).read_bytes()
+        source = Path(node_program.__file__).read_bytes()
         loader = (
             f"import sys; print(end='{READY}', flush=True); "
             f"exec(sys.stdin.buffer.read({len(source)}))"
@@ -213,28 +220,11 @@ class Session:
         self._write(HEADER.pack(kind, len(data)) + data)
 
     def request(self, operation: str, **arguments: Any) -> None:
-        """Start one of remote.Operations."""
         self.send(Frame.REQUEST, json.dumps([operation, arguments]).encode())
 
-    def frames(self) -> Iterator[tuple[Frame, bytes]]:
-        """Yield the frames of the running operation; the last one is its RESULT."""
-        kind = None
-        while kind != Frame.RESULT:
-            kind, size = HEADER.unpack(self._read(HEADER.size))
-            data = self._read(size)
-            if kind == Frame.ERROR:
-                raise self._error(data.decode(errors="replace"))
-            if kind != Frame.HEARTBEAT:
-                yield Frame(kind), data
-
-    def call(self, operation: str, **arguments: Any) -> Any:
-        """Run an operation that has no output, and return its result."""
-        self.request(operation, **arguments)
-        return json.loads(dict(self.frames())[Frame.RESULT])
-
-    def get(self, path: str, **query: Any) -> Any:
-        """Return the engine's response to a GET request, or None for a missing object."""
-        return self.call("get", targets=[target(path, **query)])[0]
+    def _receive(self) -> tuple[int, bytes]:
+        kind, size = HEADER.unpack(self._read(HEADER.size))
+        return kind, self._read(size)
 
     def _terminate(self) -> None:
         with contextlib.suppress(OSError):
@@ -249,8 +239,3 @@ class Session:
             self._process.wait(0.2)
         self._wire.close()
         self._stderr.close()
-
-
-def target(path: str, **query: Any) -> str:
-    """Return a path of the engine's API with a query, whose values are sent as JSON."""
-    return f"{path}?{urlencode({name: json.dumps(value) for name, value in query.items()})}"

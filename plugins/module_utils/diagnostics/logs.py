@@ -9,45 +9,100 @@ task's node returned 500 at once.
 from __future__ import annotations
 
 import heapq
+import json
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from datetime import datetime, timezone
-from typing import Any
 
 from ..engine.client import epoch, short_name
-from ..engine.frames import frames
-from ..model.text import did_you_mean
+from . import containers
+from .node_program import Frame
+from .node_session import NodeSession, target
 
-# The variable in which the playbook registers each node's logs.
-REGISTERED = "__stack_logs"
 # Terminal escape sequences, for colours and cursor movements.
 TERMINAL = re.compile(r"\x1b(\[[0-9;?]*[ -/]*[@-~]|\][^\x07\x1b]*(\x07|\x1b\\)|[@-Z\\^_])")
 # The engine's time (RFC 3339, nanoseconds) before each line: UTC, unless an older engine has the
 # log driver `local`.
 STAMP = re.compile(rb"(\d{4}-\d\d-\d\dT\S+?)(Z|[+-]\d\d:\d\d) ")
-# The number of the stream that carries the engine's own errors.
-SYSTEM = 3
-JOB_ADVICE = "For a scheduled job: ansible-playbook playbooks/jobs.yml -e do=logs -e job=NAME"
 
+# `when` is the engine's time, in UTC with nanoseconds. `task` has the task's name and its node's.
 Line = dict[str, str]
+
+
+@dataclass(frozen=True)
+class Selection:
+    """The lines to show. `count` and `seconds` limit those of the past."""
+
+    service: str
+    grep: str
+    count: int
+    seconds: float | None
+
+
+class Reader:
+    """Yields one node's lines, each with its container's ID. `note` gets what cannot be read.
+
+    `tasks` has the names of the containers by ID, and `start` the node's time before the history.
+    """
+
+    def __init__(
+        self, stack: str, node: str, selection: Selection, note: Callable[[str], None]
+    ) -> None:
+        self._stack, self._node, self._selection, self._note = stack, node, selection, note
+        filters = containers.filters(stack, selection.service)
+        self._listing = target("/containers/json", all=True, filters=filters)
+        self.tasks: dict[str, str] = {}
+        self.start = ""
+
+    def history(self, session: NodeSession) -> Iterator[tuple[str, Line]]:
+        """Read the past lines. There may be more than the selection's count."""
+        wanted = self._selection
+        tail = "all" if wanted.grep else str(wanted.count)
+        session.request(
+            "history", listing=self._listing, seconds=wanted.seconds, tail=tail, grep=wanted.grep
+        )
+        return self._lines(session)
+
+    def follow(self, session: NodeSession, cursors: dict[str, str]) -> Iterator[tuple[str, Line]]:
+        """Read without an end, from a container's time in `cursors`, or else from `start`."""
+        grep = self._selection.grep
+        session.request(
+            "follow", listing=self._listing, start=self.start, cursors=cursors, grep=grep
+        )
+        return self._lines(session)
+
+    def _lines(self, session: NodeSession) -> Iterator[tuple[str, Line]]:
+        for kind, data in session.frames():
+            if kind == Frame.LINE:
+                head, _space, stamped = data.partition(b" ")
+                container = head.decode()
+                line = parse_line(stamped, self.tasks[container])
+                if line and self._selection.grep in line["text"]:
+                    yield container, line
+            elif kind == Frame.CONTAINER:
+                listed = json.loads(data)
+                task = task_name(self._stack, listed["Labels"])
+                self.tasks[listed["Id"]] = f"{task} {self._node}"
+            elif kind == Frame.RESULT:
+                self.start = json.loads(data)
+            else:
+                self._note(f"{self._node}: {plain(data)}")
 
 
 def task_name(stack: str, labels: Mapping[str, str]) -> str:
     """Return a task's name from its labels: `frontend.2`, or `agent` for a global service."""
-    service = labels.get("com.docker.swarm.service.name", "")
+    service = labels.get(containers.SERVICE_LABEL, "")
     slot = labels.get("com.docker.swarm.task.name", "").removeprefix(f"{service}.").split(".")[0]
     return short_name(stack, service) + (f".{slot}" if slot.isdecimal() else "")
 
 
-def read_lines(pieces: Iterable[bytes], task: str) -> Iterator[Line]:
-    """Yield {when, task, text} for each line of a container's timestamped log stream."""
-    when = ""
-    for stream, data in frames(pieces):
-        if found := STAMP.match(data):
-            when = _utc(found[1].decode(), found[2].decode())
-            yield {"when": when, "task": task, "text": plain(data[found.end() :])}
-        elif stream == SYSTEM:
-            yield {"when": when, "task": task, "text": f"(the engine: {plain(data)})"}
+def parse_line(stamped: bytes, task: str) -> Line | None:
+    """Read a line of a container's log, which starts with its time."""
+    if not (stamp := STAMP.match(stamped)):
+        return None
+    when = _utc(stamp[1].decode(), stamp[2].decode())
+    return {"when": when, "task": task, "text": plain(stamped[stamp.end() :])}
 
 
 def _utc(time: str, zone: str) -> str:
@@ -65,38 +120,12 @@ def plain(data: bytes) -> str:
     return "".join(c if c.isprintable() or c == "\t" else repr(c)[1:-1] for c in text)
 
 
-def newest(lines: Iterable[Line], count: int, text: str = "") -> list[Line]:
-    """Return the newest lines that contain `text`, oldest first."""
-    numbered = ((line["when"], at, line) for at, line in enumerate(lines) if text in line["text"])
+def newest(lines: Iterable[Line], count: int) -> list[Line]:
+    """Return the newest lines, oldest first."""
+    numbered = ((line["when"], at, line) for at, line in enumerate(lines))
     return [line for _when, _at, line in heapq.nlargest(count, numbered)][::-1]
 
 
-def merged(
-    nodes: Mapping[str, Mapping[str, Any] | None], count: int, service: str = ""
-) -> list[str]:
-    """Merge the nodes' logs by time, as `2026-12-18T16:25:41.012Z frontend.2 w1 | text`.
-
-    `nodes` has stack_logs_info's result by node, or None for an unreachable node. Notes come last.
-    """
-    responses = {name: result for name, result in nodes.items() if result}
-    every = [
-        {**line, "task": f"{line['task']} {name}"}
-        for name, result in responses.items()
-        for line in result["lines"]
-    ]
-    lines = newest(every, count)
-    width = max((len(line["task"]) for line in lines), default=0)
-    rows = [f"{line['when'][:23]}Z {line['task']:{width}} | {line['text']}" for line in lines]
-    services = sorted({name for result in responses.values() for name in result["services"]})
-    if service and service not in services:
-        rows = [f"No node has a container of {service}. They have {', '.join(services) or 'none'}."]
-        rows[0] = f"{rows[0]} {did_you_mean(service, services)}".rstrip()
-        rows.append(JOB_ADVICE)
-    elif responses and not any(result.get("exists", True) for result in responses.values()):
-        rows = ["No node knows this stack. Check its name, or deploy it first."]
-    elif not lines:
-        rows = [f"Nothing matches in the logs of {service or ', '.join(services) or 'the stack'}."]
-    notes = [f"{name}: {note}" for name, result in responses.items() for note in result["notes"]]
-    if silent := [name for name in nodes if name not in responses]:
-        notes.append(f"Skipped, because they do not respond: {', '.join(silent)}.")
-    return rows + notes
+def prefix(line: Line, width: int) -> str:
+    """Return what stands before a line's text: `2026-12-18T16:25:41.012Z frontend.2 w1 |`."""
+    return f"{line['when'][:23]}Z {line['task']:{width}} |"

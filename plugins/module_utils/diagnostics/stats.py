@@ -8,18 +8,18 @@ core, and memory is counted without inactive file cache.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..engine.client import epoch, short_name
-from ..engine.host import STACK_LABEL
 from ..model.api import Api
 from ..model.text import table_lines
+from .containers import SERVICE_LABEL, STACK_LABEL
 from .logs import task_name
+from .node_session import NodeSession
 
-# The variable in which the playbook registers each node's statistics.
-REGISTERED = "__task_stats"
-SERVICE_LABEL = "com.docker.swarm.service.name"
+SAMPLE_SECONDS = 1
 NEAR = 0.9  # the share of a limit from which a task is flagged
 HEAD = (
     "TASK",
@@ -33,6 +33,26 @@ HEAD = (
     "DISK R/W",
     "",
 )
+
+
+def sample(session: NodeSession, stack: str, service: str) -> list[Api]:
+    """Return the usage of a node's wanted containers, without those that end meanwhile."""
+    wanted = {}
+    for container in session.get("/containers/json"):
+        names = identity(container)
+        if is_wanted(names, stack, service):
+            wanted[f"/containers/{container['Id']}"] = names
+    # Without one-shot the engine waits a second for each container.
+    samples = [f"{path}/stats?stream=false&one-shot=true" for path in wanted]
+    before = session.call("get", targets=samples)
+    time.sleep(SAMPLE_SECONDS if wanted else 0)
+    after = session.call("get", targets=samples)
+    details = session.call("get", targets=[f"{path}/json" for path in wanted])
+    tasks: list[Api] = []
+    for names, first, second, detail in zip(wanted.values(), before, after, details):
+        if first and second and detail and (usage := measure(first, second, detail["HostConfig"])):
+            tasks.append({**names, **usage})
+    return tasks
 
 
 def identity(container: Api) -> dict[str, str]:

@@ -8,36 +8,16 @@ container with a terminal has no frames.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-
 HEADER = 8
 
 
-def frames(pieces: Iterable[bytes]) -> Iterator[tuple[int, bytes]]:
-    """Yield (stream, text) for each frame; unframed input is yielded by line as stream 1.
-
-    A text includes its newline, unless the engine cut a long line. A truncated end is yielded too.
-    """
-    left, framed = b"", False
-    for piece in pieces:
-        if not left:
-            framed = piece[:1] in (b"\0", b"\1", b"\2", b"\3") and piece[1:4] in b"\0\0\0"
-        left += piece
-        while True:
-            if framed:
-                size = HEADER + int.from_bytes(left[4:HEADER], "big")
-                whole = len(left) >= HEADER and len(left) >= size
-            else:
-                size = left.find(b"\n") + 1
-                whole = size > 0
-            if not whole:
-                break
-            yield (left[0], left[HEADER:size]) if framed else (1, left[:size])
-            left = left[size:]
-    if rest := left[HEADER:] if framed else left:
-        yield (left[0] if framed else 1), rest
-
-
 def demultiplex(data: bytes) -> str:
-    """The text of a whole log stream."""
-    return b"".join(text for _stream, text in frames([data])).decode("utf-8", "replace")
+    """Return the text of a whole log stream, even if its end is cut off."""
+    if data[:1] not in b"\0\1\2\3" or data[1:4] not in b"\0\0\0":
+        return data.decode("utf-8", "replace")
+    text, start = bytearray(), 0
+    while start < len(data):
+        end = start + HEADER + int.from_bytes(data[start + 4 : start + HEADER], "big")
+        text += data[start + HEADER : end]
+        start = end
+    return text.decode("utf-8", "replace")

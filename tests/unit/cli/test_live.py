@@ -20,11 +20,16 @@ from urllib.parse import parse_qs
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.containers import (
+    SERVICE_LABEL,
+    STACK_LABEL,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.node_program import (
+    HEADER,
+)
 from monsterstack.access import Access
 from monsterstack.live import follow, one_off, ps
-from monsterstack.live.cluster import SERVICE_LABEL, STACK_LABEL
 from monsterstack.live.inventory import Inventory, cache_file
-from monsterstack.live.remote import HEADER
 from monsterstack.live.resolve.action_plugins.connection_settings import is_static
 from monsterstack.live.ssh import Host, LoginError, Session
 from monsterstack.project import Project

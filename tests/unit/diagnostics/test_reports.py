@@ -114,11 +114,11 @@ def test_text_from_hosts_is_never_evaluated_as_a_template(tmp_path: Path) -> Non
     """An answer, a label and a log may hold braces; Ansible would run what stands in them."""
     bad = "{{ lookup('ansible.builtin.pipe', 'touch " + str(tmp_path / "ran") + "') }}{% raw %}"
     line = {"when": "2026-12-18T16:25:41.012345678", "task": "web.1", "text": f"log {bad}"}
-    logs = {"lines": [line], "services": ["web"], "notes": [f"note {bad}"]}
+    logs = {"lines": [line], "has_containers": True, "notes": [f"note {bad}"]}
     locks = {"locks": [{}], "lines": [f"owner {bad}"]}
     status = json.loads(json.dumps(RUNS).replace('"w1"', json.dumps(f"node {bad}")))
     answers: dict[str, Answers] = {
-        "logs.yml": {f"{OURS}._stack_logs_info": [({}, logs)]},
+        "logs.yml": {f"{OURS}._containers": [({}, logs)]},
         "locks.yml": {f"{OURS}._stack_lock": [({}, locks)]},
         "status.yml": {f"{OURS}._swarm_info": [({}, status)]},
     }

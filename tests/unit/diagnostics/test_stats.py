@@ -11,9 +11,6 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import stats
-from ansible_collections.monsterstack.swarm.plugins.modules import (
-    _task_stats_info as task_stats_info,
-)
 
 RECORDED = json.loads(
     (Path(__file__).parents[1] / "recorded/stats.json").read_text(encoding="utf-8")
@@ -79,17 +76,17 @@ def test_tasks_are_filtered_by_stack_and_service(stack: str, service: str, wante
 
 @pytest.mark.parametrize(
     ("second", "expected"),
-    [(SECOND, [task()]), (ENDED, []), (None, []), (ValueError(), [])],
-    ids=["runs", "ended", "removed", "empty response"],
+    [(SECOND, [task()]), (ENDED, []), (None, [])],
+    ids=["runs", "ended", "removed"],
 )
-def test_the_module_skips_tasks_that_end_between_samples(
+def test_a_sample_skips_tasks_that_end_between_samples(
     monkeypatch: pytest.MonkeyPatch, second: Any, expected: list[Any]
 ) -> None:
-    monkeypatch.setattr(task_stats_info, "SAMPLE_SECONDS", 0)
-    engine = Mock()
-    engine.get.return_value = [RECORDED["container"]]
-    engine.find.side_effect = [FIRST, second, RECORDED]
-    assert task_stats_info.read(engine, "", "") == expected
+    monkeypatch.setattr(stats, "SAMPLE_SECONDS", 0)
+    session = Mock()
+    session.get.return_value = [RECORDED["container"]]
+    session.call.side_effect = [[FIRST], [second], [RECORDED]]
+    assert stats.sample(session, "", "") == expected
 
 
 def test_the_report_marks_limits_and_names_missing_nodes() -> None:

@@ -171,7 +171,7 @@ def test_old_images_stay_on_a_node_that_went_down_during_the_release(tmp_path):
 @pytest.mark.extended
 def test_logs_succeed_if_at_least_one_node_responds(tmp_path, down, code):
     cluster = Outage(tmp_path, {}, down=down)
-    cluster.route("_stack_logs_info", {"lines": [], "services": ["web"], "notes": []})
+    cluster.route("_containers", {"lines": [], "has_containers": True, "notes": []})
     done, result = cluster.play("logs.yml")
     assert done.code == code, done.output
     assert (result["succeeded"], sorted(result["unreachable"])) == (code == 0, down)

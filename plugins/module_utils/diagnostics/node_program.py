@@ -1,7 +1,10 @@
-"""The program that runs on a node while a command is connected. It is never stored there.
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What `logs`, `stats`, `exec` and the other live commands do on a node.
 
-It needs only Python 3.9. Every command waits for its imports, so it speaks HTTP/1.0 to the engine
-by itself. When the connection ends, it stops what it has started.
+A playbook's module imports this file. The command sends it through SSH and never stores it, so it
+imports only the standard library of Python 3.9. Every command waits for those imports, so it speaks
+HTTP/1.0 to the engine by itself. When the connection ends, it stops what it has started.
 """
 
 from __future__ import annotations
@@ -270,15 +273,26 @@ class Operations:
         try:
             for kind, data in read_frames(sys.stdin.buffer):
                 if kind == Frame.REQUEST:
-                    self._controller.spawn(self._respond, *json.loads(data))
+                    self._controller.spawn(self.respond, *json.loads(data))
                 else:
                     with contextlib.suppress(OSError, EngineError):  # the command may have ended
                         self._accept_input(kind, data)
         finally:
             self._controller.gone.set()
 
-    def _respond(self, operation: str, arguments: dict[str, Any]) -> None:
-        self._send(Frame.RESULT, json.dumps(getattr(self, operation)(**arguments)).encode())
+    def respond(self, operation: str, arguments: dict[str, Any]) -> None:
+        operations: dict[str, Callable[..., Any]] = {
+            "get": self.get,
+            "execute": self.execute,
+            "connect": self.connect,
+            "stored_logins": self.stored_logins,
+            "create_service": self.create_service,
+            "output": self.output,
+            "history": self.history,
+            "follow": self.follow,
+        }
+        result = operations[operation](**arguments)
+        self._send(Frame.RESULT, json.dumps(result).encode())
 
     def _accept_input(self, kind: int, data: bytes) -> None:
         if kind == Frame.RESIZE:
