@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.model.units import size_text
 from ..plugin_utils.backup.zipped_program import zipped_program
 from ..plugin_utils.output import progress
 from ..plugin_utils.output.printing import told
@@ -59,8 +60,8 @@ class ActionModule(ActionBase):
             ignored_folders.ensure(local)
             here.mkdir(parents=True, exist_ok=True, mode=0o700)
             for copy in packed:
-                target, size = here / copy["file"], copy["bytes"] / 2**20
-                progress.event(self._display, f"{host}: downloading {target.name} ({size:.1f} MiB)")
+                target, size = here / copy["file"], size_text(copy["bytes"])
+                progress.event(self._display, f"{host}: downloading {target.name} ({size})")
                 with open(target, "wb", opener=lambda name, flags: os.open(name, flags, 0o600)):
                     self._connection.fetch_file(str(FOLDER / copy["file"]), str(target))
                 if _sha256(target) != copy["sha256"]:

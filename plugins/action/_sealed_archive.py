@@ -14,6 +14,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.backup.archive import SPEC, ArchiveError, Keys, keep_pair, there, unseal
 from ..module_utils.backup.archive_plan import ALL_STACKS, FORMAT_WITH_DUMPS
+from ..module_utils.model.units import size_text
 from ..plugin_utils.output import printing
 from ..plugin_utils.runtime import ignored_folders
 
@@ -104,7 +105,7 @@ class ActionModule(ActionBase):
         )
         identity_file, key_file = keys.files
         lines = [
-            f"{kept.path}, {round(kept.bytes / 2**20, 1)} MiB, read back and verified",
+            f"{kept.path}, {size_text(kept.bytes)}, read back and verified",
             f"{beside} only with {keys.opened_with}: keep a copy of that elsewhere",
             f"the engine of {host} was stopped for {state['stopped_seconds']} s"
             if state

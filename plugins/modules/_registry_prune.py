@@ -38,6 +38,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.model.units import size_text
 from ..module_utils.registry.garbage import LocalRegistry, RegistryError
 from ..module_utils.registry.retention import KEEP_DAYS
 
@@ -54,7 +55,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     total = f"registry: {verb} {len(dropped)} manifest{'' if len(dropped) == 1 else 's'}"
     if not module.check_mode:
         freed = registry.remove(dropped, Renewal(engine, module.params["lock_owner"]))
-        total += f", {freed / 2**20:.1f} MiB freed"
+        total += f", {size_text(freed)} freed"
     removed = [f"{one.repository}@{one.digest}" for one in dropped]
     return {"changed": True, "removed": removed, "lines": [*lines, total]}
 

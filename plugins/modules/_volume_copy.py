@@ -65,6 +65,7 @@ from ..module_utils.engine import progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.host import STACK_LABEL
 from ..module_utils.hosts import system
+from ..module_utils.model.units import size_text
 from ..module_utils.volumes import folders, transfer
 from ..module_utils.volumes.data_folders import MARK
 from ..module_utils.volumes.transfer import TransferError
@@ -125,8 +126,8 @@ def copied(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
     free = shutil.disk_usage(found[0][1]).free
     if needed + folders.SPARE_BYTES > free:
         raise TransferError(
-            f"the copy needs {(needed + folders.SPARE_BYTES) // 2**20} MiB, and the target has "
-            f"{free // 2**20} MiB free. Free space there."
+            f"the copy needs {size_text(needed + folders.SPARE_BYTES)}, and the target has "
+            f"{size_text(free)} free. Free space there."
         )
     for source, staging, target in found:
         progress.event(f"copying to {target}")

@@ -5,16 +5,17 @@ from __future__ import annotations
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
-from datetime import datetime
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import containers
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.node_session import (
     target,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import epoch
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.node_names import (
     KnownHost,
     inventory_names,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.units import duration_text
 
 from ..collection import table_lines
 from .cluster import Api, Cluster
@@ -138,7 +139,7 @@ def listed_tasks(
                     slot=task.get("Slot"),
                     node=nodes.get(task.get("NodeID", ""), ""),
                     state="stopping" if is_stopping else status["State"],
-                    created=int(datetime.fromisoformat(task["CreatedAt"]).timestamp()),
+                    created=int(epoch(task["CreatedAt"])),
                     image=task["Spec"]["ContainerSpec"]["Image"],
                     error=status.get("Err", ""),
                 )
@@ -157,12 +158,5 @@ def _view(tasks: list[Task], missing: list[str], quorum: bool) -> View:
 
 def _row(task: Task) -> tuple[str, ...]:
     name = f"{task.service}.{task.slot}" if task.slot else task.service
-    age = _age(max(0, int(time.time()) - task.created))
+    age = duration_text(time.time() - task.created)
     return name, task.node, task.state, age, task.image.partition("@")[0], task.error
-
-
-def _age(seconds: int) -> str:
-    for unit, length in (("d", 86400), ("h", 3600), ("m", 60)):
-        if seconds >= 2 * length:
-            return f"{seconds // length}{unit}"
-    return f"{seconds}s"

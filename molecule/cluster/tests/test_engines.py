@@ -4,6 +4,7 @@ Such a node is still that node: nothing is replaced, demoted or given up, and th
 """
 
 import functools
+import re
 import time
 
 import pytest
@@ -125,7 +126,7 @@ def test_a_full_disk_is_named_and_loses_nothing(who, tmp_path, undo):
     shop.succeed("playbooks/status.yml")
     run, findings = shop.doctor(tmp_path)
     assert run.code == 2, run.output
-    assert "has 0 MiB left" in errors_of(victim, findings), run.output
+    assert re.search(r"has [\d.]+ (Ki)?B left", errors_of(victim, findings)), run.output
     site = shop.play("site.yml")
     note(SUITE, f"{who}: full disk", doctor=run.seconds, site=site.seconds, site_code=site.code)
     # Nothing has to be pulled, so it is only a warning. A manager may be unable to write its state.

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..model import quorum
+from ..model.units import size_text
 from ..nodes.plan_types import Host
 from ..release import pins
 from ..stackfile.mounts import SHARED
@@ -335,7 +336,7 @@ def _check_space(inspected: Mapping[str, Mapping[str, Any]], copied_from: str) -
             needed += (found.get("swarm") or {}).get("bytes", 0)
         if needed and needed > found.get("free_bytes", 0):
             errors.append(
-                f"{name} has {found.get('free_bytes', 0) >> 20} MiB free, and the temporary "
-                f"copies need {needed >> 20} MiB: free space there."
+                f"{name} has {size_text(found.get('free_bytes', 0))} free, and the temporary "
+                f"copies need {size_text(needed)}: free space there."
             )
     return errors

@@ -13,20 +13,13 @@ from ..model.bundled import SELF_BACKED_VOLUMES, STACKS, Purpose
 from ..model.findings import Finding, Level, error, notice, warning
 from ..model.text import table_lines
 from ..model.times import shown_time
+from ..model.units import duration_text
 from ..stackfile import mounts
 from .restores import is_path, plain_name
 from .snapshot_choice import cluster_name
 
 BY_HAND = "ansible-playbook playbooks/volume_backup.yml"
 LEFT_OUT = "backup-status"  # the name of the check
-
-
-def span(seconds: float) -> str:
-    """Format a duration, such as 3 min, 27 h or 4 d."""
-    for unit, length in (("d", 86400), ("h", 3600)):
-        if seconds >= 2 * length:
-            return f"{seconds // length:.0f} {unit}"
-    return f"{max(0.0, seconds) // 60:.0f} min"
 
 
 def check_gaps(gaps: Mapping[str, Sequence[Api] | None]) -> list[Finding]:
@@ -76,8 +69,8 @@ def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
         good = backup.get("succeeded")
         age = now - (good or backup.get("configured", now))
         if age > backup.get("max_age", age):
-            text = f"its last good backup is {span(age)} old"
-            text = text if good else f"it has had no good backup in {span(age)}"
+            text = f"its last good backup is {duration_text(age)} old"
+            text = text if good else f"it has had no good backup in {duration_text(age)}"
             findings.append(error(name, text, f"Back up now: {BY_HAND}"))
         elif good:
             fresh[name] = age
@@ -95,7 +88,7 @@ def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
     running = [name for name in with_backups if hosts[name].get("engine", {}).get("running", True)]
     findings += check_gaps({name: hosts[name]["backups"].get("left_out", []) for name in running})
     if fresh:
-        text = f"the last good backup is at most {span(max(fresh.values()))} old"
+        text = f"the last good backup is at most {duration_text(max(fresh.values()))} old"
         findings.append(notice(", ".join(fresh), text, ""))
     return findings
 
@@ -153,10 +146,10 @@ def ages(repository: Api, now: float) -> list[dict[str, str]]:
         elif age is None:
             shown, level, problem = "never", "warn", f"{name} has no backup yet: {BY_HAND}"
         elif age > repository["max_age"]:
-            shown, level = f"{span(age)} ago", "bad"
-            problem = f"the last backup of {name} is {span(age)} old: doctor.yml says why"
+            shown, level = f"{duration_text(age)} ago", "bad"
+            problem = f"the last backup of {name} is {duration_text(age)} old: doctor.yml says why"
         else:
-            shown, level, problem = f"{span(age)} ago", "good", ""
+            shown, level, problem = f"{duration_text(age)} ago", "good", ""
         rows.append({"volume": name, "age": shown, "level": level, "problem": problem})
     return rows
 

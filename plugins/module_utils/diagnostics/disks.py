@@ -15,7 +15,7 @@ from ..hosts.system import read
 from ..model.api import Api
 from ..model.findings import Finding, error
 from ..model.nodes import DISK_MIN
-from ..model.placement import mebibytes
+from ..model.units import size_text
 
 NO_SPACE = "no space left on device"
 RECENT_SECONDS = 600
@@ -52,7 +52,7 @@ def findings(status: Api, now: float) -> list[Finding]:
     for node in status["nodes"]:
         free = measured.get(node["id"])
         if free is not None and free < DISK_MIN:
-            full.append(error(node["hostname"], f"its disk has {mebibytes(free)} left", REMEDY))
+            full.append(error(node["hostname"], f"its disk has {size_text(free)} left", REMEDY))
         elif free is None and node["id"] in failing:
             full.append(error(node["hostname"], f"a task failed with '{NO_SPACE}'", REMEDY))
     return full

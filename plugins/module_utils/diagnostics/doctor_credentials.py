@@ -12,6 +12,7 @@ from ..model.addresses import own_addresses
 from ..model.api import Api
 from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
+from ..model.units import duration_text
 from ..nodes import expired as expired_nodes
 from .doctor_case import Case, Explained
 
@@ -31,10 +32,12 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
         own = host.info["swarm"].get("certificate_not_after")
         left = epoch(own) - case.now if own else lifetime
         if left < 0:
-            text = f"its certificate in the Swarm expired {_duration(-left)} ago"
+            text = f"its certificate in the Swarm expired {duration_text(-left)} ago"
             findings.append(error(host.name, text, expired_nodes.REMEDY))
         elif left < 0.15 * lifetime:  # swarmkit renews between half and four fifths of the time
-            text = f"its certificate in the Swarm expires in {_duration(left)} and was not renewed"
+            text = (
+                f"its certificate in the Swarm expires in {duration_text(left)} and was not renewed"
+            )
             remedy = (
                 "Run 'systemctl restart docker' on that node. It must reach 2377/tcp of a manager."
             )
@@ -55,7 +58,7 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
         left = epoch(root) - case.now
         if left < 90 * DAY:
             text = (
-                (f"the Swarm's own CA expires in {_duration(left)}")
+                (f"the Swarm's own CA expires in {duration_text(left)}")
                 if left > 0
                 else "the CA has expired"
             )
@@ -103,7 +106,7 @@ def _stale_entry(host: InventoryHost, registry: str) -> Finding | None:
 def _expiring(where: str, registry: Api, now: float) -> Iterator[Finding]:
     """Warn of the certificate and the CA of one of node_checkup's registries."""
     if registry["not_after"] and served_certificates.is_late({"not_before": None, **registry}, now):
-        text = f"its certificate expires in {_duration(epoch(registry['not_after']) - now)}"
+        text = f"its certificate expires in {duration_text(epoch(registry['not_after']) - now)}"
         remedy = (
             "Run site.yml to renew it. If the inventory has the certificate, as it does after "
             "export_credentials.yml, follow docs/credentials.md."
@@ -112,7 +115,7 @@ def _expiring(where: str, registry: Api, now: float) -> Iterator[Finding]:
     if (end := registry.get("ca_not_after")) and (
         left := epoch(end) - now
     ) < served_certificates.NOTICE:
-        text = f"its CA expires in {_duration(left)}"
+        text = f"its CA expires in {duration_text(left)}"
         yield warning(where, text, "Replace it: see docs/unattended.md.", CHECK)
 
 
@@ -144,7 +147,9 @@ def check_edge(case: Case, explained: Explained) -> list[Finding]:
         if not certificate["problem"]:
             continue
         ending = (
-            f" (it expires in {_duration(certificate['left'])})" if certificate["left"] > 0 else ""
+            f" (it expires in {duration_text(certificate['left'])})"
+            if certificate["left"] > 0
+            else ""
         )
         text = f"its certificate on {', '.join(certificate['nodes'])}: "
         text += served_certificates.in_words(certificate, ending)
@@ -181,9 +186,3 @@ def check_logins(case: Case) -> list[Finding]:
             text = f"{', '.join(names)} cannot reach it ({message})"
             findings.append(error(where, text, "Check its name, its certificate and the network."))
     return findings
-
-
-def _duration(seconds: float) -> str:
-    if seconds < 2 * 3600:
-        return f"{seconds / 60:.0f} minutes"
-    return f"{seconds / 3600:.0f} hours" if seconds < 2 * DAY else f"{seconds / DAY:.0f} days"

@@ -10,8 +10,8 @@ from typing import Any
 
 from ..model.findings import Finding, Level, error, notice, warning
 from ..model.nodes import DISK_MIN
-from ..model.placement import mebibytes
 from ..model.quorum import votes
+from ..model.units import size_text
 from ..nodes.plan import make_plan
 from ..nodes.plan_types import Host
 from ..preflight import servers
@@ -73,7 +73,7 @@ def check_capacity(case: Case) -> list[Finding]:
     for name, checkup in case.checkups.items():
         for disk in checkup["disks"]:
             share = disk["free"] / max(1, disk["size"])
-            text = f"{disk['path']} has {mebibytes(disk['free'])} left, {share:.0%}"
+            text = f"{disk['path']} has {size_text(disk['free'])} left, {share:.0%}"
             remedy = (
                 "docker system df shows what takes it, docker image prune frees some. "
                 "docker builder prune frees the build cache."
@@ -88,7 +88,7 @@ def check_capacity(case: Case) -> list[Finding]:
         memory = checkup["memory"]
         if memory["available"] < max(memory["total"] * 0.08, 48 * 2**20):
             text = (
-                f"{mebibytes(memory['available'])} of {mebibytes(memory['total'])} memory are left"
+                f"{size_text(memory['available'])} of {size_text(memory['total'])} memory are left"
             )
             remedy = "Give it more, or move tasks away: docker stats shows what uses it."
             findings.append(warning(name, text, remedy))

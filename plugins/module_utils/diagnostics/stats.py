@@ -15,6 +15,7 @@ from typing import Any
 from ..engine.client import epoch, short_name
 from ..model.api import Api
 from ..model.text import table_lines
+from ..model.units import size_text
 from .containers import SERVICE_LABEL, STACK_LABEL
 from .logs import task_name
 from .node_session import NodeSession
@@ -116,15 +117,6 @@ def _near(task: Api) -> list[str]:
     return [what for what, limit in limits.items() if limit and task[what] >= NEAR * limit]
 
 
-def size(count: float) -> str:
-    """Format bytes in binary units, with three digits."""
-    for unit in ("B", "KiB", "MiB", "GiB"):
-        if count < 999.5:
-            return f"{count:.3g} {unit}"
-        count /= 1024
-    return f"{count:.3g} TiB"
-
-
 def lines(found: Api, wanted: str = "") -> list[str]:
     """Format a `report` as a table; `wanted` names the requested stack or service, if any."""
     tasks = found["tasks"]
@@ -136,7 +128,7 @@ def lines(found: Api, wanted: str = "") -> list[str]:
         ]
     table = table_lines([HEAD, *map(_row, tasks)], right_aligned=range(2, len(HEAD) - 1))
     cpus, memory = (sum(task[what] for task in tasks) for what in ("cpus", "memory"))
-    total = f"Together: {cpus:.1%} CPU (100% is one core) and {size(memory)} of memory."
+    total = f"Together: {cpus:.1%} CPU (100% is one core) and {size_text(memory)} of memory."
     return [*table, "", total, *notes]
 
 
@@ -148,10 +140,10 @@ def _row(task: Api) -> tuple[str, ...]:
         task["node"],
         f"{task['cpus']:.1%}",
         f"{task['cpus'] / cpus:.0%} of {cpus:g} CPU" if cpus else "none",
-        size(task["memory"]),
-        f"{task['memory'] / memory:.0%} of {size(memory)}" if memory else "none",
+        size_text(task["memory"]),
+        f"{task['memory'] / memory:.0%} of {size_text(memory)}" if memory else "none",
         f"{task['pids']}/{pids}" if pids else str(task["pids"]),
-        f"{size(task['net_in'])} / {size(task['net_out'])}",
-        f"{size(task['disk_read'])} / {size(task['disk_written'])}",
+        f"{size_text(task['net_in'])} / {size_text(task['net_out'])}",
+        f"{size_text(task['disk_read'])} / {size_text(task['disk_written'])}",
         f"! near its limit: {near}" if near else "",
     )

@@ -20,6 +20,7 @@ from ..model.findings import Level
 from ..model.nodes import MAINTENANCE
 from ..model.references import parse_reference
 from ..model.text import table_lines
+from ..model.units import duration_text, size_text
 from ..postgres import report as postgres
 from . import disks, missing_stacks
 from .status import EXITED, NO_PLACE, has_no_place, nodes_by_zone
@@ -43,21 +44,9 @@ HUES = (212, 152, 28, 282, 190, 338, 92, 250, 52, 312)  # far apart, for chips b
 
 
 def age(text: str, now: float) -> str:
-    """Return how long ago a time was: 40 s, 3 min, 5 h, 2 d."""
+    """Return how long ago a time was, or "" for none."""
     then = epoch(text)
-    if not then:
-        return ""
-    seconds = max(0, int(now - int(then)))
-    for unit, length in (("d", 86400), ("h", 3600), ("min", 60)):
-        if seconds >= length * (2 if unit != "min" else 1):
-            return f"{seconds // length} {unit}"
-    return f"{seconds} s"
-
-
-def gigabytes(number: int) -> str:
-    """Format a memory size: 0.8 GB, 16 GB."""
-    size = number / 2**30
-    return f"{size:.1f} GB" if size < 9.5 and round(size, 1) != round(size) else f"{size:.0f} GB"
+    return duration_text(now - int(then)) if then else ""
 
 
 def make_view(
@@ -162,7 +151,7 @@ def _node(
         "level": "bad" if not ready or not reachable else "good" if active else "warn",
         "engine": node["engine_version"],
         "cpus": f"{node['cpus']:g}",
-        "memory": gigabytes(node["memory_bytes"]),
+        "memory": size_text(node["memory_bytes"]),
         "labels": sorted(key for key in node["labels"] if key != "zone"),
         "tasks": [
             {

@@ -21,10 +21,10 @@ from ..model.placement import (
     Shortage,
     eligible,
     fit,
-    mebibytes,
     parse_constraint,
     room_for_one_more,
 )
+from ..model.units import size_text
 from ..stackfile.compose import Compose, Service
 
 ON_WORKERS = Constraint("node.role", False, "worker")
@@ -281,7 +281,7 @@ def room_lines(
         more = _more_in_an_update(service) if service else 0
         if not service or not more:
             continue
-        each = f"{service.cpus:g} CPU and {mebibytes(service.memory)}"
+        each = f"{service.cpus:g} CPU and {size_text(service.memory)}"
         free = room_for_one_more(checked, nodes, name)
         where = f"free on {', '.join(free)}" if free else "free nowhere"
         count = f"{more} more task{'s' if more > 1 else ''} for a while"
@@ -365,7 +365,7 @@ def _shortage_finding(
         remedy = "Correct the constraint, or give a node that label or role."
         remedy = f"{bring}, or add a node." if silent else remedy
         return error(where, text + unheard, remedy, "place-none")
-    each = f"{demand.cpus:g} CPU and {mebibytes(demand.memory)}"
+    each = f"{demand.cpus:g} CPU and {size_text(demand.memory)}"
     text = (
         f"{shortage.wanted} tasks reserve {each} each, and only {shortage.placed} "
         f"fit{f' where {rules}' if rules else ''} ({'; '.join(shortage.reasons)})"

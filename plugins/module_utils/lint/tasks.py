@@ -10,8 +10,8 @@ from dataclasses import replace
 
 from ..model.findings import Finding, Level
 from ..model.lint_rules import ignored_rule
-from ..model.placement import mebibytes
 from ..model.references import ARCHITECTURES, REFERENCE, image_name
+from ..model.units import size_text
 from ..stackfile.compose import Service
 from ..stackfile.dialect import ADVICE
 from . import swarmkit
@@ -191,11 +191,11 @@ def check_limits(service: Service, swarm: Swarm) -> Iterator[Finding]:
     memory = [node.memory_total for node in eligible_nodes(service, swarm)]
     if memory and all(memory) and service.memory_limit > max(memory):
         text = (
-            f"may use {mebibytes(service.memory_limit)}, more than any node that may run it has "
-            f"({mebibytes(max(memory))})"
+            f"may use {size_text(service.memory_limit)}, more than any node that may run it has "
+            f"({size_text(max(memory))})"
         )
         remedy = "Lower its limit: the kernel ends other processes of the node first."
-        yield service_finding("place-limit", service, text, remedy, mebibytes(service.memory_limit))
+        yield service_finding("place-limit", service, text, remedy, size_text(service.memory_limit))
     name = image_name(service.image)
     if _version(swarm.containerd) >= (2, 1, 5) and name in MANY_FILES and not service.limits_files:
         text = f"may open 1024 files (containerd {swarm.containerd}), too few for many connections"

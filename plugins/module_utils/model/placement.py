@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from .addresses import network_of
+from .units import size_text
 
 # swarmkit's manager/constraint accepts these and no other keys, values without quotes.
 PATTERN = re.compile(r"\s*([a-zA-Z_][\w.-]+)\s*(==|!=)\s*([\w:\s.*()?+\[\]\\^$|/-]+?)\s*")
@@ -267,10 +268,5 @@ def _place(
 def _reason(name: str, count: int, limit: int, cpus: float, memory: int) -> str:
     if limit and count >= limit:
         return f"{name} has {count}, the most it may have"
-    free = f"{max(cpus, 0):.2f} CPU and {mebibytes(max(memory, 0))} free"
+    free = f"{max(cpus, 0):.2f} CPU and {size_text(memory)} free"
     return f"{name} takes {count} and then has {free}" if count else f"{name} has {free}"
-
-
-def mebibytes(size: int) -> str:
-    """Format a size in bytes as MiB."""
-    return f"{size // 2**20} MiB"

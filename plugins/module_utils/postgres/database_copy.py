@@ -13,6 +13,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
 from ..engine.commands import NOT_STARTED, container_of, run
+from ..model.units import size_text
 
 BY_HAND = 'See "Load a dump" in docs/postgres.md.'
 NO_MEMBER = (
@@ -231,7 +232,7 @@ def copy(
     """
     # A stopped task's connections stay open if its network ends first.
     source.rows(database.name, f"SELECT pg_terminate_backend(pid) FROM {_CLIENTS}")
-    report(f"copying {database.name} ({database.size / 1e6:.0f} MB) into {target}")
+    report(f"copying {database.name} ({size_text(database.size)}) into {target}")
     before = member.facts(target)
     lines = _load(source, database, member, target)
     kept = _await_swap(member, before)

@@ -15,7 +15,7 @@ from ..model.check_names import named
 from ..model.findings import Finding, error, notice, warning
 from ..model.hosts import InventoryHost
 from ..model.nodes import DISK_MIN
-from ..model.placement import mebibytes
+from ..model.units import size_text
 from ..stackfile.compose import Compose
 from .node_ports import check_node_ports
 
@@ -117,16 +117,16 @@ def check_hosts(
             )
             findings.append(error(host.name, text, remedy, "host-python"))
         if info["memory_bytes"] < memory_min:
-            text = f"has {mebibytes(info['memory_bytes'])} of memory"
-            remedy = f"Give it {mebibytes(memory_min)} or more."
+            text = f"has {size_text(info['memory_bytes'])} of memory"
+            remedy = f"Give it {size_text(memory_min)} or more."
             findings.append(error(host.name, text, remedy, "host-memory"))
         if info["disk_free_bytes"] < DISK_MIN:
             # Only warn: the run may pull nothing, or may be removing this full node.
-            text = f"has {mebibytes(info['disk_free_bytes'])} left where Docker keeps its data"
+            text = f"has {size_text(info['disk_free_bytes'])} left where Docker keeps its data"
             remedy = "No image can be pulled there. docker system df shows what uses the space."
             findings.append(warning(host.name, text, remedy, "node-disk"))
         if info.get("containerd_free_bytes", DISK_MIN) < DISK_MIN:
-            text = f"has {mebibytes(info['containerd_free_bytes'])} left where containerd keeps its"
+            text = f"has {size_text(info['containerd_free_bytes'])} left where containerd keeps its"
             text += f" data ({engine['containerd_root']})"
             remedy = "No image can be pulled there. docker system df shows what uses the space."
             findings.append(warning(host.name, text, remedy, "node-disk"))

@@ -7,12 +7,12 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
-from ..backup.report import span
 from ..credential.plan import CLUSTER_FILE, REGISTRY
 from ..engine.recovery_record import Record
 from ..model.api import Api
 from ..model.text import table_lines
 from ..model.times import shown_time
+from ..model.units import duration_text
 from ..stackfile.postgres_proxy import POSTGRES
 from .data import Seen, Volume
 from .plan import COMMAND
@@ -68,7 +68,7 @@ def waiting(
 
 
 def _age(time: int | None, now: float) -> str:
-    return "" if time is None else f"{span(now - time)} old ({shown_time(time)} UTC)"
+    return "" if time is None else f"{duration_text(now - time)} old ({shown_time(time)} UTC)"
 
 
 def table(found: Sequence[Item], now: float) -> list[str]:

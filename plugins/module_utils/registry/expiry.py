@@ -14,6 +14,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..engine import lock
 from ..engine.client import Engine, EngineError
+from ..model.units import size_text
 from .garbage import LocalRegistry, RegistryError
 from .storage import is_receiving
 
@@ -67,4 +68,4 @@ def _expire(module: AnsibleModule, engine: Engine) -> list[str]:
             return []
         # A release may have named one of the images before the lock was taken.
         freed = registry.remove(registry.retention(address, keep_days).expired(), renewal)
-    return [f"registry: removed unused images, {freed / 2**20:.1f} MiB freed"]
+    return [f"registry: removed unused images, {size_text(freed)} freed"]

@@ -8,7 +8,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
-from ..model.placement import mebibytes
+from ..model.units import size_text
 
 # The command that prints the engine's log of the last hour.
 JOURNAL = ("journalctl", "--identifier=dockerd", "--since=-1h", "--output=cat")
@@ -54,7 +54,7 @@ def out_of_memory(limit: int) -> tuple[str, str]:
     if not limit:
         return f"{text}; the node has no more", "Give the node more memory, or run less on it."
     remedy = "Raise mem_limit or deploy.resources.limits.memory, or run fewer workers."
-    return f"{text}; its limit is {mebibytes(limit)}", remedy
+    return f"{text}; its limit is {size_text(limit)}", remedy
 
 
 def _lines(result: Mapping[str, Any], where: str, mask: Callable[[str], str]) -> Iterator[str]:

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 
 from ..engine.client import epoch
 from ..model.api import Api
-from ..model.placement import mebibytes
 from ..model.redaction import redacted
 from ..model.task_presence import GONE
+from ..model.units import size_text
 from .snapshot import (
     changed_at,
     created_at,
@@ -84,7 +84,7 @@ def exit_reason(task: Api, service: Api) -> str:
         text += ", killed"
         resources = (task.get("Spec") or {}).get("Resources") or {}
         if limit := (resources.get("Limits") or {}).get("MemoryBytes"):
-            text += f"; its memory limit is {mebibytes(limit)}"
+            text += f"; its memory limit is {size_text(limit)}"
     return text
 
 

@@ -14,7 +14,7 @@ import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -45,12 +45,15 @@ class Process:
 
 
 def seconds_of(text: str) -> float:
-    """Return one of the engine's UTC times in seconds since 1970, or 0 for none."""
-    found = re.match(r"([12][\d-]+T[\d:]+)(\.\d+)?", text or "")
-    if not found:
+    """Return an RFC 3339 time in seconds since 1970, or 0 for none.
+
+    This is `epoch` of engine/client.py for the backup program, which cannot import that file.
+    """
+    if not text or text.startswith("0001-"):
         return 0.0
-    whole = datetime.fromisoformat(found[1]).replace(tzinfo=timezone.utc)
-    return whole.timestamp() + float(found[2] or 0)
+    # Before Python 3.11 datetime reads exactly six digits of a second, and no Z.
+    text = re.sub(r"\.(\d+)", lambda digits: f".{digits[1]:0<6.6}", text)
+    return datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp()
 
 
 def layers_of(container: Mapping[str, Any]) -> Layers | None:

@@ -17,6 +17,7 @@ from ..backup import node_program
 from ..backup.node_program import BackupError
 from ..engine import commands
 from ..model.api import Api
+from ..model.units import size_text
 from . import folders
 
 # This file lies beside the volume's data, so that it is removed with the volume.
@@ -77,6 +78,6 @@ def need_space(size: int, folder: Path, what: str) -> None:
     free = shutil.disk_usage(folder).free
     if size + folders.SPARE_BYTES > free:
         raise BackupError(
-            f"{what} needs {(size + folders.SPARE_BYTES) >> 20} MiB, and {folder} has "
-            f"{free >> 20} MiB free: free space there."
+            f"{what} needs {size_text(size + folders.SPARE_BYTES)}, and {folder} has "
+            f"{size_text(free)} free: free space there."
         )

@@ -15,6 +15,7 @@ from ..backup.restores import STACK, Plan
 from ..model.api import Api
 from ..model.codec import decode
 from ..model.text import did_you_mean
+from ..model.units import size_text
 from ..release import volumes
 from ..stackfile import compose, compose_mounts, mounts
 from .folders import SPARE_BYTES
@@ -207,10 +208,10 @@ def plan(request: Request, target: Target, nodes: Mapping[str, Seen]) -> Plan:
     needed = source.size * (1 if holder else 2) + SPARE_BYTES
     if needed > seen.free:
         raise RejectedError(
-            f"{where} needs {needed >> 20} MiB, and has {seen.free >> 20} MiB. Free space there."
+            f"{where} needs {size_text(needed)}, and has {size_text(seen.free)}. Free space there."
         )
     aside = f"{target.name}.before.{request.stamp}"
-    lines = [f"{where} gets {request.source} ({source.size / 2**20:.1f} MiB)."]
+    lines = [f"{where} gets {request.source} ({size_text(source.size)})."]
     if is_filled:
         lines.append(f"Its present data is kept there as {aside}.")
     if target.services:

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from ..dialect.mounts import volume_key
+from ..model.units import size_text
 from ..release.halt import COMMAND
 from ..stackfile.mounts import SYSTEM, Mount, is_within
 from .container_data import DISPOSABLE, is_under
@@ -326,8 +327,8 @@ def _reject_lack_of_space(merges: Sequence[Merge], nodes: Mapping[str, Node]) ->
         size = sum(p.size for merge in merges for p in merge.parts if name in (p.node, merge.node))
         if size and size + SPARE_BYTES > node.free:
             raise RejectedError(
-                f"{name}: the copy needs {(size + SPARE_BYTES) >> 20} MiB, and "
-                f"{node.free >> 20} MiB are free. Free space there, but remove no container."
+                f"{name}: the copy needs {size_text(size + SPARE_BYTES)}, and "
+                f"{size_text(node.free)} are free. Free space there, but remove no container."
             )
 
 

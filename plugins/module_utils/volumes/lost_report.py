@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from ..backup.report import span
 from ..engine.replacement_record import LostData, Replacement
 from ..model.api import Api
 from ..model.times import shown_time
+from ..model.units import duration_text
 from ..records.history import short_image
 from .lost_data import snapshots_of
 
@@ -19,8 +19,9 @@ def announcement(loss: Replacement, snapshots: Sequence[Api], now: float) -> lis
     lines = ["The new registry gets its images from the other nodes."] * loss.lacks_images
     for item in loss.data:
         if times := [snapshot["time"] for snapshot in snapshots_of(item, snapshots)]:
+            age = duration_text(now - max(times))
             lines.append(
-                f"{item.name} comes back from its backup, which is {span(now - max(times))} old. "
+                f"{item.name} comes back from its backup, which is {age} old. "
                 f"{', '.join(item.services)} starts after that."
             )
     return lines
@@ -40,8 +41,8 @@ def danger(data: Sequence[LostData], unreadable: str = "") -> list[str]:
 def ages(record: Replacement, now: float) -> list[str]:
     """Return a line for each volume, and for each restored part of a folder."""
     lines = [
-        f"{name} is back as of {shown_time(time)} UTC ({span(now - time)} ago). What was written "
-        "to it after that is lost."
+        f"{name} is back as of {shown_time(time)} UTC ({duration_text(now - time)} ago). "
+        "What was written to it after that is lost."
         for name, time in sorted(record.ages.items())
     ]
     for item in record.data:

@@ -9,7 +9,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..model.placement import Node, mebibytes, read_constraints, satisfies
+from ..model.placement import Node, read_constraints, satisfies
+from ..model.units import size_text
 from ..release import volumes
 from ..release.volumes import Cluster, Running
 from ..stackfile import compose, compose_mounts, mounts
@@ -245,8 +246,8 @@ def _check_capacity(move: Move, target: Node) -> None:
     cpus = sum(one.cpus * one.replicas for one in moving)
     if memory > target.memory or cpus > target.cpus + 1e-9:
         raise MoveError(
-            f"{', '.join(move.services)} reserves {cpus:g} CPU and {mebibytes(memory)}, and "
-            f"{target.name} has {target.cpus:.2f} CPU and {mebibytes(target.memory)} free."
+            f"{', '.join(move.services)} reserves {cpus:g} CPU and {size_text(memory)}, and "
+            f"{target.name} has {target.cpus:.2f} CPU and {size_text(target.memory)} free."
         )
 
 

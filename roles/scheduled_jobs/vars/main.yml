@@ -38,6 +38,7 @@ __scheduled_jobs_sources:
   - model/run_labels.py
   - model/stopped.py
   - model/text.py
+  - model/units.py
   - model/workers.py
   - postgres/quorum.py
   - records/history.py

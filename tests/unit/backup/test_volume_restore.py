@@ -251,9 +251,9 @@ def facts(timers=("backup",), drill=None, **backup):
 FINDINGS = {
     "without backups": ({"backups": None}, []),
     "fresh": (facts(succeeded=9.5 * DAY), [("notice", "12 h old")]),
-    "too old": (facts(succeeded=7 * DAY), [("error", "3 d old")]),
+    "too old": (facts(succeeded=7 * DAY), [("error", "3 days old")]),
     "just set up": (facts(configured=9.5 * DAY), [("notice", "no backup yet")]),
-    "never": (facts(), [("error", "no good backup in 10 d")]),
+    "never": (facts(), [("error", "no good backup in 10 days")]),
     "a failed drill": (
         facts(succeeded=10 * DAY, drill={"errors": ["damage"]}),
         [("error", "drill failed: damage"), ("notice", "0 min")],
@@ -310,7 +310,7 @@ def test_the_status_has_the_age_of_each_volume():
     }
     rows = watch.ages({**repository, "volumes": volumes}, 4 * DAY)
     assert [(one["volume"], one["age"], one["level"]) for one in rows] == [
-        ("shop_data", "3 d ago", "bad"),
+        ("shop_data", "3 days ago", "bad"),
         ("shop_files-shared", "12 h ago", "good"),
         ("shop_new", "never", "warn"),
     ]

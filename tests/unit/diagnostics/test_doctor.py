@@ -643,7 +643,7 @@ def test_other_problems_are_still_reported_without_a_quorum() -> None:
     cluster.checkups["w2"]["disks"][0]["free"] = 0
     said = [str(finding) for finding in doctor.diagnose(cluster.case())]
     assert any("has no quorum" in one for one in said)
-    assert any("w2: / has 0 MiB left" in one for one in said)
+    assert any("w2: / has 0 B left" in one for one in said)
 
 
 def test_a_missing_cluster_is_one_finding_that_advises_site_yml() -> None:

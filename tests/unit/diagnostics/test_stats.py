@@ -101,10 +101,3 @@ def test_the_report_marks_limits_and_names_missing_nodes() -> None:
     assert "25% of 1 CPU" in lines[1]
     assert "98% of 256 MiB" in lines[2]
     assert "w2" in lines[-1]
-
-
-@pytest.mark.parametrize(
-    ("count", "text"), [(0, "0 B"), (1000, "0.977 KiB"), (2**28, "256 MiB"), (3 * 2**39, "1.5 TiB")]
-)
-def test_sizes_are_formatted_in_binary_units(count: int, text: str) -> None:
-    assert stats.size(count) == text

@@ -26,7 +26,7 @@ AGES = {
     "more than an hour": ("2026-11-24T21:10:00Z", "90 min"),
     "hours": ("2026-11-24T20:10:00.123456789Z", "2 h"),
     "more than a day": ("2026-11-23T20:10:00Z", "26 h"),
-    "days": ("2026-11-20T09:12:00Z", "4 d"),
+    "days": ("2026-11-20T09:12:00Z", "4 days"),
     "a clock that is ahead": ("2026-11-24T23:00:00Z", "0 s"),
     "never": ("0001-01-01T00:00:00Z", ""),
     "nothing": ("", ""),
@@ -61,14 +61,6 @@ def test_completed_job_tasks_count_as_running(
         {**service, "ServiceStatus": dict(zip(keys, said, strict=True))}
     )
     assert (found["running"], found["desired"]) == expected
-
-
-@pytest.mark.parametrize(
-    ("number", "expected"),
-    [(800 * 2**20, "0.8 GB"), (2**30, "1 GB"), (3900 * 2**20, "3.8 GB"), (2**34, "16 GB")],
-)
-def test_memory_is_formatted_in_gigabytes(number: int, expected: str) -> None:
-    assert status_page.gigabytes(number) == expected
 
 
 def view(status: dict[str, Any]) -> dict[str, Any]:

@@ -558,7 +558,7 @@ HOSTS: dict[str, tuple[list[InventoryHost], list[str]]] = {
     ),
     "disk": (
         [seen("m1", disk_free_bytes=0)],
-        ["warning m1: has 0 MiB left where Docker keeps its data. No image can be pulled there."],
+        ["warning m1: has 0 B left where Docker keeps its data. No image can be pulled there."],
     ),
     "memory": (
         [seen("m1", memory_bytes=300 * 2**20)],
@@ -584,7 +584,7 @@ HOSTS: dict[str, tuple[list[InventoryHost], list[str]]] = {
     ),
     "containerd's disk": (
         [seen("m1", containerd_free_bytes=0, engine={**ENGINE, "containerd_root": "/srv/c"})],
-        ["warning m1: has 0 MiB left where containerd keeps its data (/srv/c). No image can be"],
+        ["warning m1: has 0 B left where containerd keeps its data (/srv/c). No image can be"],
     ),
     "daemon.json": (
         [seen("m1", engine=machine("m1", daemon_json=BROKEN)["engine"])],
@@ -969,7 +969,7 @@ CAPACITY: dict[str, tuple[list[InventoryHost], dict[str, Any], dict[str, Any], l
         THREE,
         service(3, "0", "0", max_replicas_per_node=1, **WORKERS_ONLY),
         {},
-        ["error service web: 3 tasks reserve 0 CPU and 0 MiB each, and only 2 fit"],
+        ["error service web: 3 tasks reserve 0 CPU and 0 B each, and only 2 fit"],
     ),
     "no room during an update": (
         THREE,

@@ -14,8 +14,9 @@ from collections.abc import Sequence
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
+from .container_layers import seconds_of
 from .engine import docker
-from .system import CONFIG, ROOT, STATE, BackupError, Json, load, seconds_of, write
+from .system import CONFIG, ROOT, STATE, BackupError, Json, load, write
 
 MEMBER = STATE / "member.json"
 # The organization in a node's certificate is the swarm's ID.
@@ -119,7 +120,7 @@ def _first_run() -> Member:
         return Member(setup=now)
     with contextlib.suppress(BackupError):
         if swarm := docker("GET", "/swarm"):
-            since = min(since, seconds_of(swarm["CreatedAt"]))
+            since = min(since, int(seconds_of(swarm["CreatedAt"])))
     return Member("", now, since, fingerprint(load(CONFIG).get("repository", "")))
 
 

@@ -9,11 +9,12 @@ import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from .container_layers import seconds_of
 from .engine import STACK, docker
 from .lineage import awaited
 from .repository import ABSENT, TAG, Absence, Listing, Repository, Snapshot, newest_of
 from .restored_copies import backup_name
-from .system import STATE, BackupError, load, seconds_of, write
+from .system import STATE, BackupError, load, write
 from .volumes import SYSTEM, is_path, matches, normal, plain_name
 
 
@@ -117,7 +118,7 @@ def founded() -> int:
     file = STATE / "swarm.json"
     with contextlib.suppress(BackupError):
         if swarm := docker("GET", "/swarm"):
-            write(file, json.dumps({"founded": seconds_of(swarm["CreatedAt"])}))
+            write(file, json.dumps({"founded": int(seconds_of(swarm["CreatedAt"]))}))
     return int(load(file).get("founded", 0))
 
 

@@ -15,8 +15,9 @@ from functools import cached_property
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
+from .container_layers import seconds_of
 from .ownership import Access, Member, Writer, access, cluster_of, due_claim, joined, this_member
-from .system import LOCK_SECONDS, ROOT, STATE, BackupError, Json, load, run, seconds_of, write
+from .system import LOCK_SECONDS, ROOT, STATE, BackupError, Json, load, run, write
 
 TAG = "monsterstack.swarm"
 ABSENT = f"{TAG}.absent"  # an empty snapshot whose tags name the volumes that a node no longer has
@@ -115,7 +116,7 @@ def listing_of(entries: Iterable[Json]) -> Listing:
     parsed = []
     for one in entries:
         tags: dict[str, str] = dict(tag.split("=", 1) for tag in one["tags"] if "=" in tag)
-        node, at = tags.get("node", one["hostname"]), seconds_of(one["time"])
+        node, at = tags.get("node", one["hostname"]), int(seconds_of(one["time"]))
         setup, since, adopts = (int(tags.get(name, 0)) for name in ("setup", "since", "adopts"))
         cluster, machine = tags.get("cluster", ""), tags.get("machine", "")
         writer = Writer(cluster, node, setup, at, since, bool(adopts), machine)

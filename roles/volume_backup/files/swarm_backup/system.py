@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import calendar
 import contextlib
 import json
 import os
-import re
 import signal
 import subprocess
-import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -24,13 +21,6 @@ LOCK_SECONDS = 3600
 
 class BackupError(Exception):
     """A message for the operator."""
-
-
-def seconds_of(text: str) -> int:
-    """An RFC 3339 time as seconds since 1970."""
-    zone = re.search(r"([+-])(\d\d):(\d\d)$", text)
-    offset = int(f"{zone[1]}1") * (int(zone[2]) * 3600 + int(zone[3]) * 60) if zone else 0
-    return calendar.timegm(time.strptime(text[:19], "%Y-%m-%dT%H:%M:%S")) - offset
 
 
 def run(

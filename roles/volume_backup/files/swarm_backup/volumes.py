@@ -10,8 +10,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from .container_layers import seconds_of
 from .engine import SERVICE, STACK
-from .system import STATE, Json, load, seconds_of, write
+from .system import STATE, Json, load, write
 
 # The stack of each volume and host folder: a stopped stack has no container that would tell.
 KNOWN = STATE / "known.json"
@@ -192,7 +193,7 @@ def find_volumes(
         if mounted and not running:
             continue
         path = bound or volume["Mountpoint"] or running[0][1]["Source"]
-        created = seconds_of(volume["CreatedAt"]) if volume.get("CreatedAt") else 0
+        created = int(seconds_of(volume["CreatedAt"])) if volume.get("CreatedAt") else 0
         times = [created, seen.get(name, 0), *(one["Created"] for one, _mount in users)]
         shared = is_remote(options) or bool(bound and name != plain_name(name))
         tasks = tuple(one["Labels"].get("com.docker.swarm.task.name", "") for one, _m in running)
