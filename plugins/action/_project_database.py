@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ..module_utils.engine import private_files
 from ..module_utils.model.hosts import inventory_labels
 from ..module_utils.postgres.database_copy import BY_HAND, NO_MEMBER, CopyError, Database, Target
 from ..module_utils.stackfile.databases import full_name
@@ -258,9 +259,12 @@ class ActionModule(ControllerAction):
         return files
 
     def _write(self, path: Path, text: str) -> None:
-        verb, write = ("change", project.rewrite) if path.exists() else ("create", project.create)
+        verb = "change" if path.exists() else "create"
         if not self._task.check_mode:
-            write(path, project.File(text.encode))
+            if verb == "change":
+                private_files.rewrite(path, text)
+            else:
+                project.create(path, project.File(text.encode))
         done = f"would {verb}" if self._task.check_mode else f"{verb}d"
         printing.say(self._display, f"{done} {os.path.relpath(path)}")
 
@@ -285,7 +289,7 @@ class ActionModule(ControllerAction):
         again = f"ansible-playbook playbooks/move_database.yml -e from_service={self._service}"
         if not (is_running and self._saved.exists()):
             return [f"The move is not complete. Fix the cause above, and continue with: {again}"]
-        project.rewrite(self._definition, project.File(self._saved.read_bytes))
+        private_files.rewrite(self._definition, self._saved.read_bytes())
         new = Replacement.of(self._service, list(self._context.stack.definition.databases))
         return [
             f"The move failed. The stack {self._stack} keeps its service {self._service}, and "

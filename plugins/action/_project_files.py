@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 
+from ..module_utils.engine import private_files
 from ..module_utils.model.findings import Finding, Level
 from ..module_utils.stackfile.definition import FILE
 from ..plugin_utils.output import printing
@@ -64,7 +65,7 @@ class ActionModule(ControllerAction):
                 plan.lines.extend(first_vault.for_new_stack(folder, inventory, plan.linted, is_new))
             # Last, so that the inventory never lists a stack without its files.
             for name, new in () if dry else plan.replaced.items():
-                project.rewrite(folder / name, new)
+                private_files.rewrite(folder / name, new.content())
         except ValueError as problem:
             return printing.refuse(self, str(problem))
         except OSError as problem:

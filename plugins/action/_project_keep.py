@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ..module_utils.engine import private_files
 from ..module_utils.model.api import Api
 from ..module_utils.model.check_names import VARIABLE as SKIP_CHECKS
 from ..module_utils.model.text import did_you_mean
@@ -33,7 +34,7 @@ from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.skip_checks import skip_checks
 from ..plugin_utils.release import further_run
 from ..plugin_utils.runtime.controller_action import ControllerAction
-from ..plugin_utils.scaffold import override_volumes, project
+from ..plugin_utils.scaffold import override_volumes
 
 WORDS = ("path", "service", "task", "to_folder")
 STATES = ["planned", "decided", "released", "verified"]
@@ -189,7 +190,7 @@ class ActionModule(ControllerAction):
         if edit := self._new_file(plan):
             file, text = edit
             if not dry:
-                project.rewrite(file, project.File(text.encode))
+                private_files.rewrite(file, text)
             verb = "would change" if dry else "changed"
             printing.say(self._display, f"{verb} {os.path.relpath(file)}")
         if not (dry or self._release(plan, skipped)):

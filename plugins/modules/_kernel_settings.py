@@ -42,6 +42,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.engine import private_files
 from ..module_utils.engine.host import SYSCTL_FILE
 from ..module_utils.hosts import sysctl
 from ..module_utils.hosts.system import read
@@ -96,10 +97,7 @@ def main() -> None:
     # Write the file last, because it tells the next run that nothing is left to do.
     if after != before and not module.check_mode:
         path.parent.mkdir(parents=True, exist_ok=True)
-        partial = path.with_suffix(".partial")
-        partial.write_text(after, encoding="utf-8")
-        partial.chmod(0o644)
-        partial.replace(path)
+        private_files.write(path, after, private_files.PUBLIC)
     module.exit_json(
         changed=after != before or len(differing) > len(skipped),
         diff={"before": before, "after": after, "after_header": str(path)},

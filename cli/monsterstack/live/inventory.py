@@ -15,6 +15,8 @@ from pathlib import Path
 
 import click
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import private_files
+
 from .. import playbook
 from ..access import Access
 from ..project import Project
@@ -116,9 +118,7 @@ def _files(source: Path) -> Iterator[Path]:
 
 def _store(cache: Path, text: str) -> None:
     cache.parent.mkdir(0o700, parents=True, exist_ok=True)
-    draft = Path(f"{cache}-{os.getpid()}")
-    draft.write_text(text)
-    draft.replace(cache)
+    private_files.write(cache, text, is_shared=True)
     for file in cache.parent.iterdir():
         if time.time() - file.stat().st_mtime > CACHE_SECONDS:
             file.unlink()

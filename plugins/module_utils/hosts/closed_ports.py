@@ -15,7 +15,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ..engine import commands
+from ..engine import commands, private_files
 from ..model.api import Api
 from ..model.findings import Finding, error
 from ..model.ports import SWARM_TCP_PORTS, swarm_udp_ports
@@ -164,12 +164,7 @@ def install(rules: Rules) -> None:
     Path(LOADED).unlink(missing_ok=True)
     is_enabled = os.path.exists(ENABLED) and read(UNIT) == _UNIT_TEXT
     for path, text in rules.files().items():
-        draft = Path(f"{path}.partial")
-        with draft.open("w", encoding="utf-8") as file:
-            file.write(text)
-            file.flush()
-            os.fsync(file.fileno())  # After a power loss, an empty script would open the ports.
-        draft.replace(path)
+        private_files.write(Path(path), text, private_files.PUBLIC)
     steps = ["restart"] if is_enabled else ["enable", "restart"]
     for step in steps:
         code, _output, errors = commands.run(["systemctl", step, f"{NAME}.service"])

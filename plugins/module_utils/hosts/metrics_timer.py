@@ -20,6 +20,7 @@ WRITTEN = (f"{PACKAGE}/*.py", f"{UNITS}/{NAME}.*")
 # The program and everything that it imports. A test imports it with only these files.
 SOURCES = (
     "engine/commands.py",
+    "engine/private_files.py",
     "hosts/auto_updates.py",
     "hosts/node_certificate.py",
     "hosts/node_metrics.py",

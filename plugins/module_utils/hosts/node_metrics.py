@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from datetime import datetime
 from pathlib import Path
 
+from ..engine import private_files
 from . import patches
 from .node_certificate import parse_certificate
 from .system import read
@@ -63,10 +64,10 @@ def samples(root: Path) -> Iterator[str]:
 
 def write(root: Path) -> None:
     """Replace the file in one step, so that the exporter never reads half of it."""
-    partial = (root / METRICS).with_suffix(".partial")
-    partial.parent.mkdir(parents=True, exist_ok=True)
-    partial.write_text("".join(f"{line}\n" for line in sorted(samples(root))), encoding="utf-8")
-    partial.replace(root / METRICS)
+    path = root / METRICS
+    path.parent.mkdir(parents=True, exist_ok=True)
+    text = "".join(f"{line}\n" for line in sorted(samples(root)))
+    private_files.write(path, text, private_files.PUBLIC)
 
 
 if __name__ == "__main__":

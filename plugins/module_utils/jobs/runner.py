@@ -14,6 +14,7 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
+from ..engine import private_files
 from ..engine.client import Engine, EngineError
 from ..engine.next_run import next_run
 from ..model.api import Api
@@ -136,9 +137,7 @@ def main() -> None:
         restart_workers(engine)
     except EngineError as error:
         raise SystemExit(f"The jobs cannot be read: {error}") from None
-    partial = METRICS.with_suffix(".partial")
-    partial.write_text(metrics(jobs, time.time()), encoding="utf-8")
-    partial.replace(METRICS)
+    private_files.write(METRICS, metrics(jobs, time.time()), private_files.PUBLIC)
 
 
 if __name__ == "__main__":

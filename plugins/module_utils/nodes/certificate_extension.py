@@ -10,7 +10,6 @@ tries to renew it in a loop without a pause.
 
 from __future__ import annotations
 
-import os
 import shutil
 import ssl
 import tempfile
@@ -18,7 +17,7 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from ..engine import commands
+from ..engine import commands, private_files
 from ..engine.client import epoch
 from ..hosts.node_certificate import parse_certificate
 from . import raft_log
@@ -78,13 +77,7 @@ def install(swarm: Path, pem: str) -> None:
     file = swarm / CERTIFICATE
     day = time.strftime("%Y%m%d", time.gmtime(end_of(file.read_text("ascii"))))
     shutil.copy2(file, f"{file}.expired-{day}")
-    fresh = file.with_suffix(".extended")
-    with fresh.open("w", encoding="ascii") as output:
-        output.write(pem)
-        output.flush()
-        os.fsync(output.fileno())
-    shutil.copymode(file, fresh)
-    fresh.replace(file)
+    private_files.rewrite(file, pem)
 
 
 def extend_restored(swarm: Path) -> None:

@@ -21,7 +21,7 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from ..engine import secure
+from ..engine import private_files, secure
 from ..engine.lock import begun, ended, exists, runs
 from ..engine.waiting import attempts, wait_until
 from . import chart, sender
@@ -196,9 +196,9 @@ class ProbeFolder:
 
     def renew(self, seconds: float) -> None:
         """Extend the lease, using the monotonic clock."""
-        new = self._lease.with_suffix(".new")
-        new.write_text(f"{time.monotonic() + seconds}", encoding="utf-8")
-        new.replace(self._lease)
+        private_files.write(
+            self._lease, f"{time.monotonic() + seconds}", private_files.PUBLIC, is_shared=True
+        )
 
     def lease_is_over(self, more: float = 0.0) -> bool:
         """Return whether the lease expired at least `more` seconds ago, or is missing."""
@@ -224,9 +224,7 @@ class ProbeFolder:
 
     def end(self, problem: str = "") -> None:
         """Record that the probe has ended, with its error if any."""
-        new = self._done.with_suffix(".new")
-        new.write_text(problem, encoding="utf-8")
-        new.replace(self._done)
+        private_files.write(self._done, problem, private_files.PUBLIC, is_shared=True)
 
     def problem(self) -> str:
         """Return the error of a probe that has ended, or an empty string."""

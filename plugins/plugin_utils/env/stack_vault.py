@@ -80,7 +80,7 @@ class StackVault:
             for key, names in self.local_files().edits().items()
         }
         if after != self.stored:
-            write(self.path, self._encrypted(after))
+            private_files.rewrite(self.path, self._encrypted(after))
         replace(self, stored=after).local_files().remember(unanswered)
         return after
 
@@ -127,15 +127,6 @@ def locked(root: Path) -> Iterator[None]:
         yield
     finally:
         os.close(folder)
-
-
-def write(path: Path, text: str) -> None:
-    """Replace a file atomically. It keeps its mode and its links. Raises OSError."""
-    path = path.resolve()
-    mode = path.stat().st_mode if path.exists() else 0o600
-    path.parent.mkdir(parents=True, exist_ok=True)
-    private_files.write(path, text)
-    path.chmod(mode)
 
 
 def note_for_this_run(stack: str, stored: Stored) -> None:

@@ -11,13 +11,14 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
+from ...module_utils.engine import private_files
 from ...module_utils.lint import container_data as checks
 from ...module_utils.lint.container_data import Loss, Task
 from ...module_utils.release.comparison import Comparison
 from ...module_utils.stackfile import compose
 from ...module_utils.volumes.container_data import DISPOSABLE, disposable_paths
 from ..output import printing, questions
-from ..scaffold import disposable_label, override_volumes, project
+from ..scaffold import disposable_label, override_volumes
 from .container_data import ContainerData
 from .context import Context
 
@@ -68,7 +69,7 @@ def _mark_as_disposable(
         earlier = disposable_paths(services[name].labels_inside)
         text = disposable_label.with_label(text, name, [*earlier, *marked[name]])
     if labelled:
-        project.rewrite(file, project.File(text.encode))
+        private_files.rewrite(file, text)
         printing.say(
             action._display,
             f"changed {os.path.relpath(file)}: the label {DISPOSABLE} of {', '.join(labelled)}. "

@@ -15,6 +15,7 @@ from pathlib import Path
 from ansible import constants
 from ansible.parsing.dataloader import DataLoader
 
+from ...module_utils.engine import private_files
 from ...module_utils.images import build_contexts
 from ...module_utils.stackfile.definition import FILE, VARIABLE
 from ...module_utils.stackfile.definition_data import Definition
@@ -23,7 +24,7 @@ from ..applications import on_server, public_secrets
 from ..applications.env_advice import source_of
 from ..applications.model import Application
 from ..applications.secrets import example_of, random_value
-from ..env import encrypted_files, local_edits, stack_vault
+from ..env import encrypted_files, local_edits
 from ..env.stack_vault import StackVault
 from ..stackfile import env_files, env_text
 from ..stackfile.env_files import EnvFile, Stored
@@ -81,7 +82,7 @@ def _add_password(folder: Path, plain: PlainStack) -> None:
         project.create(folder / PASSWORD, File(f"{secrets.token_hex(24)}\n".encode, 0o600))
     text, setting = text_or_empty(config), f"[defaults]\nvault_password_file = {PASSWORD}"
     text, count = re.subn(r"(?m)^\[defaults\]", setting, text, count=1)
-    stack_vault.write(config, text if count else f"{setting}\n{text}")
+    private_files.rewrite(config, text if count else f"{setting}\n{text}")
 
 
 def for_new_stack(folder: Path, inventory: Path, stack: str, is_new_project: bool) -> list[str]:

@@ -9,7 +9,6 @@ import json
 import os
 import re
 import secrets
-import shutil
 import subprocess
 import sys
 import tarfile
@@ -130,16 +129,6 @@ def create(path: Path, file: File) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     with open(path, "xb", opener=partial(os.open, mode=file.mode)) as new:
         new.write(content)
-
-
-def rewrite(path: Path, file: File) -> None:
-    """Replace a file's content atomically, and keep its mode. Raises OSError."""
-    path = path.resolve()
-    part = path.with_name(f".{path.name}.part")
-    part.unlink(missing_ok=True)  # an interrupted run may have left it
-    create(part, file)
-    shutil.copymode(path, part)
-    part.replace(path)
 
 
 def text_or_empty(path: Path) -> str:

@@ -8,6 +8,7 @@ __scheduled_jobs_sources:
   - engine/frames.py
   - engine/lock.py
   - engine/next_run.py
+  - engine/private_files.py
   - engine/progress.py
   - engine/specs.py
   - jobs/endpoint_calls.py
