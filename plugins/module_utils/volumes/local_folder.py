@@ -5,12 +5,12 @@
 from __future__ import annotations
 
 import os
-import subprocess
 import tarfile
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ..engine import git_command
 from ..stackfile.relative_mounts import PLACEHOLDERS
 from . import database_headers
 
@@ -32,14 +32,7 @@ class Content:
 
 def tracked_files(folder: Path) -> list[str]:
     """Return the files that git tracks; none outside a repository, and none for only a .gitkeep."""
-    names: list[str] = []
-    with suppress(OSError):
-        command = ["git", "-C", str(folder), "ls-files", "-z", "--recurse-submodules"]
-        # The controller runs this too, where there is no module with a run_command.
-        listed = subprocess.run(  # pylint: disable=ansible-bad-function
-            command, input=b"", capture_output=True, check=False
-        ).stdout
-        names = [name for name in os.fsdecode(listed).split("\0") if name]
+    names = git_command.tracked(folder, "--recurse-submodules")
     names = [name for name in names if os.path.lexists(folder / name)]
     return [] if set(names) <= set(PLACEHOLDERS) else names
 

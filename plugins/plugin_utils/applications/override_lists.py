@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.dialect.includes import Project
+from ...module_utils.engine import git_command
 from ...module_utils.model.findings import Finding, error, notice
 from ...module_utils.stackfile import yaml_parser
 from ...module_utils.stackfile.compose import Volume
@@ -24,7 +25,6 @@ from ...module_utils.stackfile.mounts import is_within
 from ...module_utils.stackfile.schema import as_list, as_mapping
 from . import mounts
 from .model import Application, Service, mount_of
-from .sources import git
 
 RULE = "volume-overridden"
 # `init` ends its comment on a list that only adds mounts with this sentence.
@@ -179,16 +179,19 @@ def _list_line(text: str, service: str) -> int:
 
 def _first_texts(before: Application, override: Path) -> str | None:
     """Return the user's files as of the commit that added the override file; None if unknown."""
-    if git(override.parent, "rev-parse", "--is-shallow-repository").stdout.strip() != b"false":
+    folder = override.parent
+    if git_command.text(folder, "rev-parse", "--is-shallow-repository") != "false":
         return None
-    log = git(override.parent, "log", "-1", "--diff-filter=A", "--format=%H", "--", override.name)
-    if not (commit := log.stdout.decode().strip()):
+    added = ("log", "-1", "--diff-filter=A", "--format=%H", "--", override.name)
+    if not (commit := git_command.text(folder, *added)):
         return None
-    paths = map(Path, before.project.texts)
-    shown = [git(path.parent, "show", f"{commit}:./{path.name}") for path in paths]
-    if any(result.returncode for result in shown):
-        return None
-    return b"\n".join(result.stdout for result in shown).decode(errors="replace")
+    texts = []
+    for path in map(Path, before.project.texts):
+        try:
+            texts.append(git_command.output(path.parent, "show", f"{commit}:./{path.name}"))
+        except git_command.GitError:
+            return None
+    return b"\n".join(texts).decode(errors="replace")
 
 
 def _replaced_folder(before: Application, service: Service, volume: Volume) -> Path | None:

@@ -12,10 +12,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+from ...module_utils.engine import git_command
 from ...module_utils.model.findings import Finding, warning
 from ...module_utils.stackfile.schema import pairs
 from .model import Application, Service, place_in
-from .sources import Sources, git_names, mounted_texts
+from .sources import Sources, mounted_texts
 
 SECRET = re.compile(
     r"(?i)(?!.*(?:PUBLI|SITE_?KEY))"
@@ -168,7 +169,9 @@ def _spells(application: Application, place: str, value: str) -> bool:
 
 def _is_in_git(application: Application, place: str, value: str) -> bool:
     file = Path(place.rpartition(":")[0])
-    is_listed = str(file) in application.project.texts or git_names(file.parent, "--", file)
+    is_listed = str(file) in application.project.texts or git_command.tracked(
+        file.parent, "--", file
+    )
     return (
         bool(is_listed) and file not in application.planned and _spells(application, place, value)
     )

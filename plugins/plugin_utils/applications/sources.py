@@ -6,8 +6,6 @@ from __future__ import annotations
 
 import os
 import re
-import subprocess
-import tempfile
 from collections import deque
 from collections.abc import Iterator
 from contextlib import suppress
@@ -15,6 +13,7 @@ from functools import cached_property
 from itertools import islice
 from pathlib import Path
 
+from ...module_utils.engine import git_command
 from ...module_utils.stackfile.relative_mounts import DATA
 from .model import Application, Service
 
@@ -53,23 +52,6 @@ def mounted_texts(application: Application, service: Service) -> Iterator[tuple[
             for file in (path, *sorted(islice(path.glob("*"), 20))):
                 if (text := head_of(file, MOST_BYTES)) and b"\0" not in text:
                     yield file, text.decode(errors="replace")
-
-
-def git_names(folder: Path, *words: str | Path) -> list[str]:
-    """Return the paths that `git ls-files` lists in a folder; none if git fails."""
-    with suppress(OSError), tempfile.TemporaryDirectory() as scratch:
-        for options in ([], ["--git-dir", scratch, "--work-tree", str(folder)]):
-            if options:  # .gitignore also counts before `git init`
-                git(folder, "init", "--quiet", "--bare", scratch)
-            done = git(folder, *options, "ls-files", "-z", *words)
-            if not done.returncode:
-                return os.fsdecode(done.stdout).split("\0")[:-1]
-    return []
-
-
-def git(folder: Path, *words: str | Path) -> subprocess.CompletedProcess[bytes]:
-    command = ["git", "-C", folder, *words]
-    return subprocess.run(command, input=b"", capture_output=True, check=False)
 
 
 class Sources:
@@ -122,8 +104,7 @@ class Sources:
 
     @cached_property
     def _ignored(self) -> set[Path]:
-        words = ("--others", "--ignored", "--exclude-standard", "--directory")
-        return {self.folder / name for name in git_names(self.folder, *words)}
+        return {self.folder / name for name in git_command.ignored(self.folder)}
 
     def is_ignored(self, path: Path) -> bool:
         """Return whether git ignores a path that exists."""

@@ -20,6 +20,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.engine import git_command
 from ...module_utils.images.build_contexts import ignore_file
 from ...module_utils.images.context_secrets import within
 from ...module_utils.images.dockerfile import may_read
@@ -36,7 +37,7 @@ from ..stackfile.plain_stacks import PlainStack
 from . import image
 from .model import Service
 from .proxies import PROXIES
-from .sources import MOST_BYTES, Sources, git_names, head_of
+from .sources import MOST_BYTES, Sources, head_of
 
 RULE = "env-built"
 # Bundlers write these variables into the code while the image is built.
@@ -82,9 +83,7 @@ class Build:
     @cached_property
     def env_paths(self) -> list[Path]:
         """The env files in the context that git may ignore, at any depth."""
-        ignored = git_names(
-            self.context, "--others", "--ignored", "--exclude-standard", "--directory"
-        )
+        ignored = git_command.ignored(self.context)
         paths = {*self.context.glob(".env"), *self.context.glob(".env.*")}
         return sorted(paths.union(filter(_is_env_file, (self.context / name for name in ignored))))
 

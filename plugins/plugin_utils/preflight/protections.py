@@ -16,6 +16,7 @@ from typing import Any
 import yaml
 from ansible.parsing.dataloader import DataLoader
 
+from ...module_utils.engine.git_command import GitError
 from ...module_utils.engine.private_files import ensure
 from ...module_utils.model import bundled
 from ...module_utils.model.check_names import skipped
@@ -39,7 +40,6 @@ from ..backup.setup import FOR_POSTGRES
 from ..databases import postgres
 from ..release import stack_reader
 from ..runtime import ignored_folders
-from ..runtime.git import GitError
 from ..runtime.tags import selects
 from ..runtime.variables import Variables
 from ..runtime.vocabulary import COLLECTION

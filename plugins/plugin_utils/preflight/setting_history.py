@@ -20,6 +20,7 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
+from ...module_utils.engine import git_command
 from ..runtime import git
 
 MOST_COMMITS = 200
@@ -102,7 +103,7 @@ class SettingHistory:
                 return False
         # The first commit has added the setting, unless the history is cut off there.
         if committed and not setting.is_off and git.is_shallow(self._folder):
-            raise git.GitError("the clone is shallow; git fetch --unshallow completes it")
+            raise git_command.GitError("the clone is shallow; git fetch --unshallow completes it")
         return bool(committed) and len(commits) < MOST_COMMITS
 
     def differs_elsewhere(self, setting: Setting) -> bool:
@@ -123,7 +124,7 @@ class SettingHistory:
         return git.has_commits(self._folder)
 
     def _git(self, *words: str) -> str:
-        return os.fsdecode(git.output(self._folder, *words)) if self._has_commits else ""
+        return os.fsdecode(git_command.output(self._folder, *words)) if self._has_commits else ""
 
     def _inventory_name(self, name: str) -> str:
         """Return the path by which Ansible finds a file."""
@@ -161,7 +162,7 @@ class SettingHistory:
             head, _tab, name = line.partition("\t")
             if head.startswith(FILE_MODES) and _applies(self._inventory_name(name), setting):
                 if (blob := head.split()[2]) not in self._blobs:
-                    self._blobs[blob] = git.output(self._folder, "cat-file", "blob", blob)
+                    self._blobs[blob] = git_command.output(self._folder, "cat-file", "blob", blob)
                 contents[name] = self._blobs[blob]
         return self._entries(contents, setting)
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from ansible.utils.display import Display
 
+from ...module_utils.engine import git_command
 from ...module_utils.model.check_names import skipped
 from ...module_utils.model.findings import Finding, Level, error
 from ..output import printing
@@ -32,7 +33,7 @@ def check(display: Display, context: Context) -> list[Finding]:
     remedy = REMEDY
     try:
         relation = git.relation(context.inputs["folder"], commit)
-    except git.GitError as failure:
+    except git_command.GitError as failure:
         relation = git.Relation.UNKNOWN if "pipeline_number" in values else git.Relation.LACKS
         problem = f"git cannot tell whether this checkout has {running} ({failure})"
         remedy = f"Correct that, or add -e skip_checks={CHECK}."

@@ -5,15 +5,11 @@
 from __future__ import annotations
 
 import os
-import subprocess
-from contextlib import suppress
 from enum import Enum
 from pathlib import Path
 
+from ...module_utils.engine.git_command import GitError, output, text
 from .vocabulary import COLLECTION
-
-# Git sets these for a hook, with paths that fit only the hook's folder.
-OF_HOOKS = ("GIT_DIR", "GIT_WORK_TREE")
 
 
 class Relation(Enum):
@@ -22,32 +18,6 @@ class Relation(Enum):
     HAS = "has"
     LACKS = "lacks"
     UNKNOWN = "unknown"
-
-
-class GitError(Exception):
-    """Git cannot read a repository's history. The text says why."""
-
-
-def output(folder: str | Path, *words: str) -> bytes:
-    """Return the output of a git command. Raises GitError."""
-    command = ["git", "--literal-pathspecs", "-C", str(folder), *words]
-    variables = {name: value for name, value in os.environ.items() if name not in OF_HOOKS}
-    # A partial clone would fetch a missing object, and might ask for a password.
-    variables |= {"GIT_NO_LAZY_FETCH": "1", "GIT_TERMINAL_PROMPT": "0"}
-    try:
-        done = subprocess.run(command, input=b"", env=variables, capture_output=True, check=False)
-    except OSError as problem:
-        raise GitError(f"git cannot be run: {problem.strerror}") from problem
-    if done.returncode:
-        raise GitError(" ".join(os.fsdecode(done.stderr).split()))
-    return done.stdout
-
-
-def text(folder: str | Path, *words: str) -> str:
-    """Return the output of a git command, or nothing if it fails."""
-    with suppress(GitError):
-        return os.fsdecode(output(folder, *words)).strip()
-    return ""
 
 
 def has_commits(folder: str | Path) -> bool:

@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
-import subprocess
 from contextlib import suppress
 from pathlib import Path
+
+from ...module_utils.engine import git_command
 
 
 def ensure(folder: Path, mode: int = 0o700) -> None:
@@ -31,7 +32,7 @@ def ensure_parent(report: Path) -> None:
 def is_tracked(path: Path) -> bool:
     """Return whether git tracks a file, or any file in a folder."""
     folder, name = (path, ".") if path.is_dir() else (path.parent, path.name)
-    return bool(_git(folder, "--literal-pathspecs", "ls-files", "--", name))
+    return bool(git_command.tracked(folder, "--", name))
 
 
 def _is_shared(folder: Path) -> bool:
@@ -39,11 +40,6 @@ def _is_shared(folder: Path) -> bool:
     project = Path.cwd()
     if project.is_relative_to(folder) or is_tracked(folder):
         return True
-    return not (folder.is_relative_to(project) or _git(folder, "rev-parse", "--show-toplevel"))
-
-
-def _git(folder: Path, *words: str) -> bytes:
-    """Return git's output, which is empty outside a repository and without git."""
-    with suppress(FileNotFoundError):
-        return subprocess.run(["git", *words], cwd=folder, capture_output=True, check=False).stdout
-    return b""
+    return not (
+        folder.is_relative_to(project) or git_command.text(folder, "rev-parse", "--show-toplevel")
+    )

@@ -10,8 +10,6 @@ from __future__ import annotations
 
 import os
 import stat
-import subprocess
-import tempfile
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -19,6 +17,7 @@ from pathlib import Path
 
 from ...module_utils.dialect.files import Interpolation
 from ...module_utils.dialect.includes import Project
+from ...module_utils.engine import git_command
 from ...module_utils.model.findings import Finding, error
 from ...module_utils.stackfile.schema import as_list, as_mapping
 from . import env_text
@@ -165,14 +164,10 @@ def differing(files: Sequence[EnvFile], stored: Stored) -> list[str]:
 def kept_from_git(paths: Collection[Path], root: Path) -> list[Path]:
     """Return the files that a clone of the project in `root` would lack. Without git, all."""
 
-    def git(*words: str | Path, given: bytes = b"") -> subprocess.CompletedProcess[bytes]:
-        command = ["git", "-C", root, *words]
-        return subprocess.run(command, input=given, capture_output=True, check=False)
-
     def ignored(files: Collection[Path]) -> list[Path]:
         forms = {one: {one.parent.resolve() / one.name, one.resolve()} for one in files}
         given = b"\0".join(bytes(form) for both in forms.values() for form in both)
-        done = git(*options, "check-ignore", "--stdin", "-z", given=given)
+        done = git_command.run(root, *options, "check-ignore", "--stdin", "-z", given=given)
         # Git stops at the first file outside of the repository, which a clone lacks too.
         if done.returncode not in (0, 1):
             return [one for one in files if len(files) == 1 or ignored([one])]
@@ -182,13 +177,9 @@ def kept_from_git(paths: Collection[Path], root: Path) -> list[Path]:
     if not paths:
         return []
     try:
-        with tempfile.TemporaryDirectory() as scratch:
-            options: list[str | Path] = []
-            if git("rev-parse").returncode:  # .gitignore also counts before `git init`
-                git("init", "--quiet", "--bare", scratch)
-                options = ["--git-dir", scratch, "--work-tree", root]
+        with git_command.any_repository(root) as options:
             return ignored(paths)
-    except OSError:
+    except (git_command.GitError, OSError):
         return list(paths)
 
 

@@ -2,6 +2,7 @@
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.git_command import GitError
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime import git
 from tests.unit.protections.test_older_checkout import AFTER, BEFORE, Checkout
 from tests.unit.release import test_recordings as recordings
@@ -73,7 +74,7 @@ def test_a_shallow_clone_and_a_folder_without_git_cannot_tell(clone, tmp_path):
 
 def test_a_damaged_repository_is_an_error_with_gits_message(clone):
     (clone.folder / ".git/config").write_text("[")
-    with pytest.raises(git.GitError, match="config"):
+    with pytest.raises(GitError, match="config"):
         relation(clone)
 
 
