@@ -63,8 +63,20 @@ class ActionModule(ControllerAction):
         self._context = Context(self._loader, self._templar, task_vars)
         self._values, self._results = self._context.values, args["results"]
         self._typed = args["typed"]
+        steps = {
+            "plan": self._step_plan,
+            "cluster": self._step_cluster,
+            "repository": self._step_repository,
+            "earlier_postgres": self._step_earlier_postgres,
+            "postgres": self._step_postgres,
+            "check_postgres": self._step_check_postgres,
+            "release": self._step_release,
+            "volumes": self._step_volumes,
+            "copies": self._step_copies,
+            "report": self._step_report,
+        }
         try:
-            return {"changed": False, **getattr(self, f"_step_{args['step']}")()}
+            return {"changed": False, **steps[args["step"]]()}
         except (AnsibleError, OSError, RecoveryError, ValueError) as problem:
             return printing.refuse(self, str(problem))
 

@@ -47,8 +47,18 @@ class ActionModule(ControllerAction):
         self._context = Context(self._loader, self._templar, task_vars)
         self._values, self._results = self._context.values, args["results"]
         self._hosts = inventory_hosts(task_vars, {"managers": None, "workers": None})
+        steps = {
+            "replace": self._step_replace,
+            "remove": self._step_remove,
+            "consent": self._step_consent,
+            "join": self._step_join,
+            "build": self._step_build,
+            "targets": self._step_targets,
+            "check": self._step_check,
+            "report": self._step_report,
+        }
         try:
-            return {"changed": False, **getattr(self, f"_step_{args['step']}")()}
+            return {"changed": False, **steps[args["step"]]()}
         except (AnsibleError, OSError, ValueError) as problem:
             return printing.refuse(self, str(problem))
 

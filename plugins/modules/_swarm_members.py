@@ -180,9 +180,12 @@ def main() -> None:
             module.params["lock_owner"],
         )
         done = members.done
-        for step in ("promote", "demote", "remove"):
-            for node_id in module.params[step]:
-                getattr(members, step)(node_id)
+        for node_id in module.params["promote"]:
+            members.promote(node_id)
+        for node_id in module.params["demote"]:
+            members.demote(node_id)
+        for node_id in module.params["remove"]:
+            members.remove(node_id)
     except (MemberError, EngineError, LockLostError) as problem:
         text = f" Done before: {'; '.join(done[:-1])}." if len(done) > 1 else ""
         module.fail_json(msg=f"{problem}{text}", done=done)
