@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ..engine import commands
+from ..engine import git_command
 
 LABEL = "org.opencontainers.image.source"
 _REMOTE = re.compile(r"(?:\w+://)?(?:[^/]*@)?github\.com[:/]+([\w-]+)/([\w.-]+?)(?:\.git)?/?")
@@ -33,7 +33,7 @@ def source_label(image: str, context: Path, dockerfile: str) -> dict[str, str]:
     """
     if LABEL not in dockerfile:
         for folder in (".", str(context)):
-            remote = commands.run(["git", "-C", folder, "config", "remote.origin.url"])[1]
+            remote = git_command.text(folder, "config", "remote.origin.url")
             if url := repository_url(image, remote):
                 return {LABEL: url}
     return {}

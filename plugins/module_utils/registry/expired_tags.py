@@ -5,9 +5,10 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Iterable
 from pathlib import Path
+
+from ..engine import private_files
 
 FILE = ".expired-tags.json"
 KEPT = 1000  # tags for each repository
@@ -31,6 +32,4 @@ def add(storage: Path, removed: Iterable[tuple[str, str]]) -> None:
     for repository, tag in removed:
         others = [one for one in found.get(repository, ()) if one != tag]
         found[repository] = [*others, tag][-KEPT:]
-    draft = storage / f"{FILE}.{os.getpid()}"
-    draft.write_text(json.dumps(found), "utf-8")
-    draft.replace(storage / FILE)
+    private_files.write(storage / FILE, json.dumps(found), private_files.PUBLIC, is_shared=True)

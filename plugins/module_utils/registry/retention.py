@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import asdict, dataclass, field
 from functools import cached_property
 from pathlib import Path
 
+from ..engine import private_files
 from ..model.references import Reference, parse_reference
 from .storage import Dropped, Repository
 
@@ -37,9 +37,8 @@ class Marks:
             return cls({}, {})
 
     def write(self, storage: Path) -> None:
-        draft = storage / f"{MARKS}.{os.getpid()}"
-        draft.write_text(json.dumps(asdict(self)), "utf-8")
-        draft.replace(storage / MARKS)
+        text = json.dumps(asdict(self))
+        private_files.write(storage / MARKS, text, private_files.PUBLIC, is_shared=True)
 
 
 @dataclass(frozen=True)

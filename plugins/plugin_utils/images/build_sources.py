@@ -11,7 +11,6 @@ import os
 import re
 import stat
 import tarfile
-import tempfile
 import time
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
@@ -19,6 +18,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO
 
+from ...module_utils.engine.private_files import write as write_file
 from ...module_utils.images import context_copy
 from ...module_utils.images.build_options import private_files
 from ...module_utils.images.context_copy import FILE, FOLDER, LINK, OTHER, Manifest, kind_of
@@ -169,9 +169,7 @@ class Memory:
         file = self._file(name)
         with suppress(OSError):
             file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-            with tempfile.NamedTemporaryFile("w", dir=file.parent, delete=False) as part:
-                json.dump(manifest, part)
-            os.replace(part.name, file)
+            write_file(file, json.dumps(manifest), is_shared=True)
             for other in file.parent.iterdir():
                 if other.stat().st_mtime < time.time() - MEMORY_SECONDS:
                     other.unlink()

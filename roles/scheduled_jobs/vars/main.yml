@@ -24,6 +24,7 @@ __scheduled_jobs_sources:
   - model/api.py
   - model/bundled.py
   - model/codec.py
+  - model/detail.py
   - model/discovery.py
   - model/findings.py
   - model/held.py
@@ -43,6 +44,7 @@ __scheduled_jobs_sources:
   - model/workers.py
   - postgres/quorum.py
   - records/history.py
+  - records/source.py
   - records/stored.py
   - rollout/exits.py
   - rollout/snapshot.py

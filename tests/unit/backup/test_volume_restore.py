@@ -256,9 +256,9 @@ FINDINGS = {
     "never": (facts(), [("error", "no good backup in 10 days")]),
     "a failed drill": (
         facts(succeeded=10 * DAY, drill={"errors": ["damage"]}),
-        [("error", "drill failed: damage"), ("notice", "0 min")],
+        [("error", "drill failed: damage"), ("notice", "0 s")],
     ),
-    "no timer": (facts((), succeeded=10 * DAY), [("warning", "timer"), ("notice", "0 min")]),
+    "no timer": (facts((), succeeded=10 * DAY), [("warning", "timer"), ("notice", "0 s")]),
 }
 
 

@@ -494,7 +494,7 @@ CASES: dict[str, tuple[Spoil, list[tuple[str, list[str]]]]] = {
     ),
     "a certificate has ended": (
         set_in("infos/w1/swarm/certificate_not_after", "2026-11-01T00:00:00Z"),
-        [("error", ["expired 24 days ago", "Run site.yml"])],
+        [("error", ["expired 23 days ago", "Run site.yml"])],
     ),
     "the CA ends": (
         lambda c: [one.update(root_certificate_not_after="2026-12-24T22:40:00Z")

@@ -63,7 +63,7 @@ class Clone:
 @pytest.fixture
 def clone(tmp_path, monkeypatch):
     monkeypatch.setattr(StackVault, "_encrypted", lambda _self, _after: "")
-    monkeypatch.setattr(stack_vault, "write", lambda _path, _text: None)
+    monkeypatch.setattr(stack_vault.private_files, "rewrite", lambda _path, _text: None)
     (tmp_path / ".gitignore").write_text(".env\n")
     return Clone(tmp_path)
 
