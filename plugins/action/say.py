@@ -6,8 +6,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..module_utils.model.detail import Detail
-from ..module_utils.model.text import as_lines
 from ..plugin_utils.output import printing
 from ..plugin_utils.runtime.controller_action import ControllerAction
 
@@ -15,7 +13,6 @@ SPEC: dict[str, Any] = {
     "lines": {"type": "raw", "required": True},
     "refuse": {"type": "bool", "default": False},
     "quoted": {"type": "bool", "default": False},
-    "detail": {"type": "bool", "default": False},
 }
 
 
@@ -27,5 +24,4 @@ class ActionModule(ControllerAction):
     def work(self, args: dict[str, Any], _task_vars: dict[str, Any]) -> dict[str, Any]:
         if args["refuse"] and args["lines"]:
             return printing.refuse(self, args["lines"], quoted=args["quoted"])
-        lines = list(map(Detail, as_lines(args["lines"]))) if args["detail"] else args["lines"]
-        return printing.say(self._display, lines, quoted=args["quoted"])
+        return printing.say(self._display, args["lines"], quoted=args["quoted"])

@@ -38,10 +38,6 @@ options:
         say which stack is meant.
     type: bool
     default: false
-  detail:
-    description: The lines are routine, so a deploy without C(-v) leaves them to C(result.json).
-    type: bool
-    default: false
 """
 
 EXAMPLES = r"""

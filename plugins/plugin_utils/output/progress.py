@@ -182,12 +182,10 @@ def following(
     task_vars: Mapping[str, Any] | None,
     prefix: str = "",
     mask: Callable[[str, bool], str] = lambda line, _truncated: line,
-    relay: Callable[[str, str], None] | None = None,
 ) -> Iterator[None]:
     """Print the events of the one module that runs inside. Do not fork inside.
 
-    `mask` removes secrets from a log line, and is told whether that line was truncated. With
-    `relay`, that function gets each message's kind and text, and nothing is printed.
+    `mask` removes secrets from a log line, and is told whether that line was truncated.
     """
     task, host = action._task, str((task_vars or {}).get("inventory_hostname"))
     if task.no_log or task.check_mode or task.async_val:
@@ -207,7 +205,7 @@ def following(
         elif printing.Output.brief:  # otherwise each service has a line of its own
             event(action._display, live_site.line(text, task_vars or {}))
 
-    follower, environment = Follower(run, relay or receive), task.environment
+    follower, environment = Follower(run, receive), task.environment
     added = {wire.VARIABLE: follower.pipe, **node_names(task_vars or {})}
     task.environment = [*(environment or []), added]
     try:
