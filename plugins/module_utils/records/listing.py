@@ -28,7 +28,7 @@ def lines(records: Sequence[Record]) -> list[str]:
 def _contents(record: Record, before: Record) -> list[str]:
     """Return what tells a release from the one `before` it, without any value."""
     source, images = Source.of(record), record["images"]
-    if source.commit:
+    if source.commit and before:
         images = _updated_images(record, before)
     versions = [f"{name} {short_image(image).partition(':')[2]}" for name, image in images.items()]
     parts = [str(source)] if source.commit else []
@@ -39,9 +39,9 @@ def _contents(record: Record, before: Record) -> list[str]:
 
 def _updated_images(record: Record, before: Record) -> dict[str, str]:
     """Return the images that differ from those `before`, unless the release's new tag says so."""
-    new_tag = record["tag"] if record["tag"] != before.get("tag") else None
+    new_tag = record["tag"] if record["tag"] != before["tag"] else None
     return {
         name: image
         for name, image in record["images"].items()
-        if before and image != before["images"].get(name) and parse_reference(image).tag != new_tag
+        if image != before["images"].get(name) and parse_reference(image).tag != new_tag
     }

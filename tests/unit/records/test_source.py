@@ -96,7 +96,7 @@ def test_a_subject_stays_one_line_of_text_and_a_new_file_is_an_edit(project):
     assert options(project)["source"]["has_edits"] is False
     (project / "page.html").touch()
     (line,) = as_lines(recorded({"tag": "1", **options(project)}))
-    assert line.endswith(r' "Show {{ 1 + 1 }} in \x1b[31mred" with uncommitted edits')
+    assert line.endswith(r' "Show {{ 1 + 1 }} in \x1b[31mred" with uncommitted edits; db 16, web 1')
 
 
 def test_a_release_of_values_or_of_older_builds_does_not_claim_the_checkout(project, monkeypatch):
