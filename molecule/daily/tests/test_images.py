@@ -117,7 +117,7 @@ def test_services_that_share_a_build_keep_their_tasks_when_another_is_edited(sit
 
 def test_a_changed_value_and_its_rollback_build_and_push_nothing(site):
     before = image_of("web"), registry_files(site)
-    site.edit(".env", SECRET_KEY, "another-key")
+    site.succeed("env", "set", "SECRET_KEY=another-key")
     for command, key in (("deploy", "another-key"), ("rollback", SECRET_KEY)):
         site.succeed(command)
         assert inside(site, "web", "printenv SECRET_KEY") == key

@@ -33,7 +33,7 @@ def test_a_loopback_port_is_withheld_and_an_open_one_rejects_the_release(make_st
     release("8085:80", "127.0.0.1:8086:81")
     assert ".vault-password" not in stack.inside("ls", "-A", "/app")
     assert "port-withheld" in {found["rule"] for found in findings("lint")}
-    (mount,) = cluster().service("local_web")["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"]
+    (mount,) = cluster().service("local_web")["TaskTemplate"]["ContainerSpec"]["Mounts"]
     assert (mount["Target"], mount["Source"][:15]) == ("/state", "local_web-state")
 
     specs = cluster().specs()

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts.closed_ports import CHAIN
 from tests.machines.cluster import cluster, until
 from tests.machines.storage import image, pins, service
 
@@ -101,6 +102,8 @@ def test_the_doctor_is_quiet_on_dnsrr_and_names_lost_firewall_rules(make_stack, 
     node.run(
         "for table in nat filter mangle; do iptables -t $table -F; iptables -t $table -X; done"
     )
+    # The rules that close Swarm's ports come back by themselves, unlike Docker's.
+    until(lambda: CHAIN in node.run("iptables -t mangle -S PREROUTING"), 60, "the closed ports")
     (error,) = errors()
     assert error["where"] == node.name
     assert "do=restart" in error["remedy"]

@@ -88,7 +88,7 @@ def test_a_stack_file_with_its_files_comes_up_as_it_is(make_stack):
     shop.succeed()
     assert pages(8080) == {b"<title>shop</title> first page\n"}
     web = environment("shop_web")
-    assert (web["GREETING"], web["PRICE"], web["QUOTED"]) == ("good day", "5$", '"as it is"')
+    assert (web["GREETING"], web["PRICE"], web["PLAIN"]) == ("good day", "5$", "as it is")
     assert web["NODE"] == "{{.Node.Hostname}}", "the template is Docker's"
     for name in ("web", "worker", "agent"):
         used = cluster().service(f"shop_{name}")["TaskTemplate"]["ContainerSpec"]["Image"]
