@@ -186,7 +186,7 @@ def _bake(
     if built:
         unnamed = {name: {**target, "tags": []} for name, target in targets.items()}
         code, log = run(unnamed, "--load", f"--metadata-file={METADATA}")
-        if code or _note(built, builds, work / METADATA, targets) or order.is_early:
+        if code or _note(built, builds, work / METADATA, targets):
             return code, log
     code, log = run(targets, "--load" if order.save_as else "--push")
     if order.save_as and not code:

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Remember the images that a builder has just built, so that it does not build them again.
 
-An image has at most its source tag until a release publishes it. That release may be the run that
-started the build early, or that of another stack with the same build. Each build has a file with
-its image's ID. A call locks that file while it builds.
+An image has at most its source tag until a release publishes it. That may be the second attempt
+of a rejected release, or the release of another stack with the same build. Each build has a file
+with its image's ID. A call locks that file while it builds.
 """
 
 from __future__ import annotations

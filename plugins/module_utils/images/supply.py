@@ -25,10 +25,10 @@ from . import archive as image_archive
 from . import bake, base_images, build_cache, built_images, interruption
 from .context_store import Store
 from .docker_config import other_login
+from .identity import identified_builds
 from .lookup import Registries, image_of, platforms_in
-from .publishing import Publisher
+from .publishing import UNREADABLE, Publisher
 from .pushing import Pusher
-from .resolution import identified_builds, refusals
 from .supply_order import BuildError, Order, Outcome, Pending
 
 LEDGER = "monsterstack-cache"
@@ -114,7 +114,7 @@ class Supply:
                     self._build(builds, archive, pool)
                 if order.load_from:
                     self._load()
-                if self._pending and not (outcome.manifests or order.is_early):
+                if self._pending and not outcome.manifests:
                     self._stage()
                     self._publish(has_built=bool(builds or order.load_from))
             except BuildError as error:
@@ -148,7 +148,7 @@ class Supply:
                 self._build_once(builds, archive, pool)
             except OSError as problem:
                 raise BuildError(f"{order.folder} cannot be used for builds: {problem}.") from None
-        elif not order.is_early:
+        else:
             self._bake(builds, archive, pool)
 
     def _build_once(
@@ -211,8 +211,6 @@ class Supply:
             others = [image for image in self._pending if not image.image_id]
             self._pending = [*publisher.pending, *others]
         results = [self._result_of(image) for image in self._pending]
-        if unreadable := [result for result in results if not result["exists"]]:
-            raise BuildError(" ".join(refusals(unreadable, [], platform.node())))
         self._pending = [
             replace(image, digest=result["digest"], is_stored=image.is_stored or not image.image_id)
             for image, result in zip(self._pending, results)
@@ -224,7 +222,11 @@ class Supply:
 
     def _result_of(self, image: Pending) -> dict[str, Any]:
         if not image.image_id:
-            return self._registries.look_up([{"name": image.name, "tag": image.source_tag}])[0]
+            (result,) = self._registries.look_up([{"name": image.name, "tag": image.source_tag}])
+            if not result["exists"]:
+                problem = UNREADABLE if is_absent(result) else "cannot be looked up."
+                raise BuildError(f"{image.name}:{image.source_tag} {problem}", result["message"])
+            return result
         inspected = self._registries.engine.find(f"/images/{image.image_id}/json") or {}
         digest = image.digest or image.image_id
         return {"exists": True, "digest": digest, "platforms": platforms_in(inspected)}

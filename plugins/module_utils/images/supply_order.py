@@ -8,8 +8,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from .context_copy import Manifest
-
 
 class BuildError(Exception):
     """A sentence for the user, and what a program printed."""
@@ -88,7 +86,6 @@ class Order:
     # The caller publishes the outcome's `pending` images (publishing.py). Until then the registry
     # gets no release's tag, and an image only if its digest is unknown without the upload.
     defers_push: bool = False
-    is_early: bool = False  # only build, and neither name nor push the images
     forgets: bool = False  # remove the stack's contexts
 
     @classmethod
@@ -107,7 +104,7 @@ class Outcome:
     images: list[dict[str, Any]] = field(default_factory=list)
     lacks_login: bool = False
     # The builder's manifests, if it could not apply the changes. The next call sends the rest.
-    manifests: dict[str, Manifest] = field(default_factory=dict)
+    manifests: dict[str, dict[str, str]] = field(default_factory=dict)
     kept: list[str] = field(default_factory=list)  # the contexts that it has now, as they were sent
     # These are lists of Pending: for the next call's `tags`, and for `defers_push`.
     untagged: list[dict[str, Any]] = field(default_factory=list)

@@ -16,6 +16,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison impo
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import from_preflight
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import resolution as images
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.identity import (
+    identified_builds,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import cluster as cluster_lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import public_ports
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
@@ -245,7 +248,7 @@ def built(root, **variables):
     builds = describe(folder, {"files": ["../../compose.yml"]}).definition.build
     builds = controller_secrets.guarded(builds, str(folder), context)
     plans = images.planned_builds(images.wanted_images(builds, {}, {}, "reg:1", "1", "/"), {})
-    return plans[0]["seed"], set(received(images.identified_builds(plans, [], [])).modes)
+    return plans[0]["seed"], set(received(identified_builds(plans, [], [])).modes)
 
 
 SECRETS = {

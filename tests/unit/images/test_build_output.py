@@ -5,6 +5,9 @@ import subprocess
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import resolution as images
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.identity import (
+    identified_builds,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images.source_label import (
     LABEL,
     repository_url,
@@ -36,7 +39,7 @@ def packed(app, registry="ghcr.io/acme", **keys):
     """Return the bake target and the modes that the builder gets."""
     build = {**builds.build_of({"context": "app", **keys}, {}, {}), "repository": "web"}
     wanted = images.wanted_images({"web": build}, {}, {}, registry, "1.0", str(app.parent))
-    got = received(images.identified_builds(images.planned_builds(wanted, {}), [], []))
+    got = received(identified_builds(images.planned_builds(wanted, {}), [], []))
     (target,) = got.targets.values()
     return target, tuple(got.modes[name] for name in ("", "data", "Dockerfile", "start"))
 

@@ -17,6 +17,9 @@ from http.server import BaseHTTPRequestHandler
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import resolution as images
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.identity import (
+    identified_builds,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import sources_of
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import definition_of
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
@@ -45,7 +48,7 @@ class Stack:
 
     def planned(self, architectures=("x86_64",), tag="1.0"):
         wanted = images.wanted_images(self.build, {}, {}, "reg:5443", tag, "/")
-        return images.identified_builds(images.planned_builds(wanted, {}, architectures), [], [])[0]
+        return identified_builds(images.planned_builds(wanted, {}, architectures), [], [])[0]
 
     def sent(self):
         """(the bake target, {path: content} of the files that the builder gets)."""

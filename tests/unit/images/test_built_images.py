@@ -1,4 +1,4 @@
-"""An image is built once, also if a run builds it early or two stacks need it."""
+"""An image is built once, also if its first release is rejected or two stacks need it."""
 
 import fcntl
 import os
@@ -37,10 +37,10 @@ def records(project):
     return list((project.folder / built_images.FOLDER).iterdir())
 
 
-def test_an_early_build_names_and_pushes_nothing_and_the_release_only_pushes(project):
+def test_a_rejected_release_pushes_nothing_and_the_next_only_pushes(project):
     before = dict(project.registry)
-    assert project.deploy(tag="1", is_early=True) == []
-    assert (len(project.baked), project.local, project.registry) == (1, {}, before)
+    assert project.deploy(tag="1", defers_push=True) == []
+    assert (len(project.baked), project.registry) == (1, before)
     assert project.deploy(tag="1") == []
     assert (project.baked, {project.registry[f"{WEB}:1"]}) == ([], project.image_ids)
 
@@ -50,17 +50,17 @@ def test_an_early_build_names_and_pushes_nothing_and_the_release_only_pushes(pro
     [
         lambda project: project.write({"page": "edited meanwhile"}),
         lambda project: project.registry.update({"base:1": test_supply.TWO}),
-        lambda project: project.image_ids.clear(),
+        lambda project: (project.image_ids.clear(), project.local.clear()),
     ],
     ids=["other sources", "another base", "a pruned image"],
 )
-def test_the_release_builds_itself_if_the_early_image_is_not_its_own(project, change):
-    assert project.deploy(tag="1", is_early=True) == []
-    early = set(project.image_ids)
+def test_a_release_builds_again_if_a_rejected_ones_image_is_not_its_own(project, change):
+    assert project.deploy(tag="1", defers_push=True) == []
+    rejected = set(project.image_ids)
     change(project)
     assert project.deploy(tag="1") == []
     project.assert_built_from_the_sources()
-    assert project.registry[f"{WEB}:1"] not in early
+    assert project.registry[f"{WEB}:1"] not in rejected
 
 
 @pytest.mark.parametrize(
@@ -73,16 +73,12 @@ def test_the_release_builds_itself_if_the_early_image_is_not_its_own(project, ch
 )
 def test_an_image_that_the_engine_may_not_hold_is_left_to_bake(project, base, keys):
     project.write({"Dockerfile": f"FROM {base}\n"})
-    assert project.deploy(tag="1", build=services("web", **keys), is_early=True) == []
-    assert project.baked == []
     assert project.deploy(tag="1", build=services("web", **keys)) == []
     assert (len(project.baked), pushed(project)) == (1, [f"{WEB}:1"])
 
 
 def test_bake_pushes_if_it_has_named_no_image_of_the_engine(project):
     project.has_metadata = False
-    assert project.deploy(tag="1", is_early=True) == []
-    assert list(project.registry) == ["base:1"]
     assert project.deploy(tag="1") == []
     assert (f"{WEB}:1" in project.registry, pushed(project)) == (True, [f"{WEB}:1"])
 
@@ -111,7 +107,7 @@ def test_staging_builds_its_own_image_if_anything_differs(project, other):
 
 
 def test_a_call_waits_for_the_one_that_builds_the_same_image(project, monkeypatch):
-    assert project.deploy(tag="1", is_early=True) == []
+    assert project.deploy(tag="1", defers_push=True) == []
     (record,) = records(project)
     image, pushed_while_waiting = record.read_text(), []
     with record.open("w") as other_call:
@@ -132,7 +128,7 @@ def test_a_later_build_removes_the_old_image_of_a_rejected_run(project):
     assert project.deploy(tag="released") == []
     released = set(project.image_ids)
     project.write({"page": "rejected"})
-    assert project.deploy(is_early=True) == []
+    assert project.deploy(defers_push=True) == []
     for record in records(project):
         os.utime(record, (0, 0))
     project.write({"page": "next"})

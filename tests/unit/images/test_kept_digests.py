@@ -9,6 +9,9 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import newer_images
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import resolution as images
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.identity import (
+    identified_builds,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.codec import encode
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.references import BASES
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
@@ -59,7 +62,7 @@ def build(folder, text, newest, kept):
     )
     plans = images.planned_builds(wanted, {})
     answers = [answer(base, newest) for base in plans[0]["bases"]]
-    return images.identified_builds(plans, answers, [], kept)[0]
+    return identified_builds(plans, answers, [], kept)[0]
 
 
 @pytest.mark.parametrize(
@@ -121,9 +124,7 @@ class Project:
         known = found.get("known", {})
         wanted = images.wanted_images(self.stack(tag).build, {}, known, "reg.test", tag, "/")
         plans, built = images.planned_builds(wanted, {}), {}
-        for one in images.identified_builds(
-            plans, [answer("python:3", newest)], [], found["bases"]
-        ):
+        for one in identified_builds(plans, [answer("python:3", newest)], [], found["bases"]):
             key, name, digest = one["key"], one["image"]["name"], one["image"]["source_hash"]
             self.facts["sources"][f"{name}@{digest}"] = one["seed"]
             self.facts["bases"][f"{name}@{digest}"] = label = one["bake"]["target"]["labels"][BASES]

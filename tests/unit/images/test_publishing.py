@@ -20,8 +20,9 @@ NAMES = ("web", "worker")
 
 def staged(project, **inputs):
     """Return the publisher of a build that two services use."""
-    project.defers_push = True
-    assert project.deploy(**{"tag": "1", "build": services(*NAMES), **inputs}) == []
+    assert (
+        project.deploy(defers_push=True, **{"tag": "1", "build": services(*NAMES), **inputs}) == []
+    )
     return project.publisher(project.outcome.pending)
 
 

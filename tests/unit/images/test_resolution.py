@@ -11,8 +11,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.images.dockerig
     ignore_patterns,
     is_ignored,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.images.resolution import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.identity import (
     identified_builds,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.images.resolution import (
     image_references,
     kept_images,
     path_in_registry,

@@ -43,7 +43,7 @@ class Project(Builder):
     def __init__(self, root):
         super().__init__(root / "builder")
         self.root, self.app, self.number = root, root / "app", 0
-        self.registry["base:1"], self.defers_push = ONE, False
+        self.registry["base:1"] = ONE
         self.write({"Dockerfile": "FROM base:1\n", "page": "one", "lib/a": "a", "lib/b": "b"})
 
     def write(self, files):
@@ -51,7 +51,7 @@ class Project(Builder):
             (self.app / name).parent.mkdir(parents=True, exist_ok=True)
             (self.app / name).write_bytes(content.encode() if isinstance(content, str) else content)
 
-    def deploy(self, dry=False, secrets=None, checks_logins=False, is_early=False, **inputs):
+    def deploy(self, dry=False, secrets=None, checks_logins=False, defers_push=False, **inputs):
         """Supply the next tag, and return the lines of the rejection."""
         self.number += 1
         self.asked, self.baked, self.sent = [], [], []
@@ -59,13 +59,10 @@ class Project(Builder):
         values = ImageInputs("reg.test", str(self.root), str(self.folder), **given)
         request = ImageRequest(values, lambda: secrets or {}, dry)
         try:
-            order = replace(request.order(checks_logins), is_early=is_early)
-            order = replace(order, defers_push=self.defers_push)
+            order = replace(request.order(checks_logins), defers_push=defers_push)
             self.outcome = exchange(order, request.sources, Memory("m1"), self.call)
         except SupplyError as error:
             return error.result["findings"]
-        if is_early:
-            return []
         self.resolved = request.resolved(self.outcome.images)
         return request.rejection(self.outcome.images, self.outcome.pushed, "m1")
 
