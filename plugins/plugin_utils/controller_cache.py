@@ -18,11 +18,15 @@ PLUGINS = __name__.rsplit(".", 2)[0]
 LIBRARY = (f"{PLUGINS}.module_utils.", f"{PLUGINS}.plugin_utils.")
 
 
+def cache_folder(name: str) -> str:
+    """Return a folder in the user's home. The collection's own folder may be read-only."""
+    home = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
+    return os.path.join(home, "monsterstack", name)
+
+
 @cache
 def users_cache() -> Cache:
-    """Return the cache in the user's home. The collection's own folder may be read-only."""
-    home = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
-    return Cache(os.path.join(home, "monsterstack", "bytecode"))
+    return Cache(cache_folder("bytecode"))
 
 
 class Loader(SourceFileLoader):

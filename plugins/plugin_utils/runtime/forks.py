@@ -13,7 +13,7 @@ from contextlib import suppress
 from ansible.plugins.loader import filter_loader, lookup_loader
 
 from .. import _compat
-from . import vocabulary
+from . import packed_modules, vocabulary
 
 
 def load_once(reads_certificates: bool) -> None:
@@ -24,6 +24,7 @@ def load_once(reads_certificates: bool) -> None:
         # These cache the YAML files that several tasks of preflight read.
         vocabulary.vocabulary()
         vocabulary.role_variables()
+        packed_modules.reuse()
         _compat.prepare_for_forks()
     finally:
         gc.enable()
