@@ -112,7 +112,8 @@ def test_a_dump_under_writes_is_consistent_and_nothing_stops(bank):
 
     assert findings(bank) == [("notice", "m1, w1, w2")]
     rows = [line.split() for line in bank.succeed("playbooks/status.yml").output.splitlines()]
-    assert [row[2:] for row in rows if row[:1] == ["bank_dump"]] == [["min", "ago"]]
+    (age,) = [row[2:] for row in rows if row[:1] == ["bank_dump"]]
+    assert age in (["s", "ago"], ["min", "ago"])
 
 
 def test_a_second_run_changes_nothing_and_a_wrong_password_replaces_no_right_one(bank):

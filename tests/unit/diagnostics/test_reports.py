@@ -92,7 +92,6 @@ def test_status_checks_only_third_party_images_for_updates(tmp_path: Path) -> No
 
 HELD: dict[str, Any] = {"locks": [{}], "lines": ["shop_lock (stack): ann@desk, for 3 s"]}
 DOWN = {"failed": True, "msg": "the engine is silent"}
-FREED = "freed shop_lock: ann@desk, for 3 s"
 
 
 @pytest.mark.parametrize("frees", [False, True], ids=["shown", "freed"])

@@ -334,7 +334,6 @@ def test_a_run_without_joins_skips_hosts_outside_the_swarm() -> None:
 
 # Nodes that change their role, are installed anew or go: hosts, wishes, and what is planned.
 
-M4, W3 = node("m4", "manager"), node("w3")
 LOST_M3 = node("m3", "manager", "down", reached=False)
 OLD_W1 = node("w1", status="down", node_id="old", redis="true")
 OLD_M3 = node("m3", "manager", "down", node_id="old", reached=False)
