@@ -13,7 +13,7 @@ from ..module_utils.engine import envelope
 from ..module_utils.engine.observation import RecordedEngine
 from ..module_utils.preflight import stack_facts
 from ..module_utils.preflight.stack_requests import Recording
-from ..plugin_utils.output.printing import refuse, say, told
+from ..plugin_utils.output.printing import machine, refuse, say, told
 from ..plugin_utils.preflight.distributions import is_supported
 from ..plugin_utils.release import recordings
 from ..plugin_utils.runtime import node_cache
@@ -69,7 +69,7 @@ class ActionModule(Skipping):
         if sealed := result.pop("recording", None):
             result |= facts_of(envelope.unseal(sealed, key))
             if args.get("releases"):
-                recordings.keep((task_vars or {})["inventory_hostname"], sealed)
+                recordings.keep(machine(self, task_vars or {}), sealed)
                 result[recordings.FACT] = key
         return result
 

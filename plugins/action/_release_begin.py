@@ -103,10 +103,12 @@ class ActionModule(_release_plan.ActionModule):
         return self._observe_call(request, manager.expected)
 
     def _recording(self, request: ReleaseRequest) -> Engine | None:
-        key = self.registered(HOST_INFO).get(recordings.FACT)
-        if not (self._claim and key and request.config.is_from_record):
+        if not (self._claim and request.config.is_from_record):
             return None
-        return recordings.replay(self.variables["inventory_hostname"], key, request.config.name)
+        # A host that stands for one of several stacks has its facts as a template.
+        key = self._inputs.values[HOST_INFO].get(recordings.FACT)
+        host = printing.machine(self, self.variables)
+        return recordings.replay(host, key, request.config.name) if key else None
 
     def _send(self, call: Mapping[str, Any], **order: str) -> dict[str, Any]:
         """Call the module. Raises OutdatedError and SupplyError."""

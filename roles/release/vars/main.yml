@@ -11,4 +11,4 @@ __release_new_port: "{{ __inputs.port | int not in (preflight_host.stacks[__stac
 # Whether the configuration is resolved from preflight's facts. The call that locks the stack then checks that they still hold.
 __release_begins_from_facts: "{{ preflight_host.releases[__stack].fingerprint is defined and guard_running is not defined
   and not (ansible_check_mode or release_judges_first or ansible_skip_tags) and 'all' in ansible_run_tags
-  and not preflight_host.locks | intersect([__stack ~ '_lock', 'monsterstack.swarm.lock']) }}"
+  and __stack ~ '_lock' not in preflight_host.locks and 'monsterstack.swarm.lock' not in preflight_host.locks }}"

@@ -66,6 +66,12 @@ class Swarm(socketserver.ThreadingMixIn, socketserver.UnixStreamServer):
         return number
 
 
+def has_label(item: dict[str, Any], label: str) -> bool:
+    name, equals, value = label.partition("=")
+    labels = (item.get("Spec") or item).get("Labels") or {}
+    return labels.get(name) == value if equals else name in labels
+
+
 class Engine(http.server.BaseHTTPRequestHandler):
     """The interface of such an engine."""
 
@@ -101,17 +107,22 @@ class Engine(http.server.BaseHTTPRequestHandler):
         filters = json.loads(urllib.parse.parse_qs(url.query).get("filters", ["{}"])[0])
         found = self.server.kept[path]
         for label in filters.get("label", ()):
-            name, _equals, value = label.partition("=")
-            found = [
-                one
-                for one in found
-                if ((one.get("Spec") or one).get("Labels") or {}).get(name) == value
-            ]
+            found = [item for item in found if has_label(item, label)]
         return self.answer(found)
+
+    def do_DELETE(self) -> None:
+        _version, kind, number = self.path.partition("?")[0].strip("/").split("/")
+        self.server.kept[kind] = [item for item in self.server.kept[kind] if item["ID"] != number]
+        self.answer({})
 
     def do_POST(self) -> None:
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         kind = self.path.split("/")[2]
+        if kind == "configs" and body["Name"] in [
+            c["Spec"]["Name"] for c in self.server.kept[kind]
+        ]:
+            self.answer({"message": "it exists already"}, 409)
+            return
         self.server.writes.append(f"{kind} {body['Name']}")
         number = self.server.keep(kind, body)
         self.answer({"ID": number, "Id": number}, 201)

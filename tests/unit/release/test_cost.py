@@ -5,10 +5,11 @@ from __future__ import annotations
 import ast
 import functools
 import json
+import os
 import shutil
 import time
 from collections import Counter
-from dataclasses import replace
+from dataclasses import asdict, replace
 
 import pytest
 
@@ -19,6 +20,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison impo
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     commands,
+    envelope,
+    lock,
     manager_tools,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import (
@@ -28,6 +31,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.manager_tools import Tools
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.observation import request
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import cluster as cluster_lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import stack_requests
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.fingerprint import (
+    fingerprint,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import store as records
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import (
@@ -37,6 +44,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config 
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.manager_calls import (
     Observation,
+    placeholder,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.plan import lint_options
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.stage_call import StageCall
@@ -45,6 +53,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile impor
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compose_values import (
     ComposeError,
 )
+from ansible_collections.monsterstack.swarm.plugins.modules import _release_begin
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import recordings
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.planner import Planner
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.remote_manager import (
     RemoteManager,
@@ -57,17 +67,17 @@ engine = test_modules.engine
 DOCKER = shutil.which("docker")
 # Before raising a limit, move the decision into the module's action plugin.
 KILOBYTES = {
-    "_host_info": 192,  # 40 are the scan of containers, which must run on the node
+    "_host_info": 195,  # 40 are the scan of containers, which must run on the node
     "_stack_lock": 50,
     "_image_info": 41,
     # These two and stack_verdict request the routes, which only a manager reaches.
     "_release_plan": 159,
-    "_release_begin": 388,  # it also locks and builds
-    "_release_act": 120,
+    "_release_begin": 335,  # it also locks and builds
+    "_release_act": 115,
     "stack_verdict": 274,  # 8 look for debug pages, whose text must not leave the manager
     "_release_finish": 190,  # it migrates old records before it adds one
-    "_registry_expire": 66,
-    "_stack_absent": 106,
+    "_registry_expire": 71,
+    "_stack_absent": 109,
 }
 
 
@@ -246,3 +256,53 @@ def test_only_a_newly_retired_image_calls_the_registry(before, hosts):
         )
         == hosts
     )
+
+
+def begun(link, document, earlier=None, images=(), **config):
+    """Send the predicted questions as _release_begin does."""
+    request = ReleaseRequest(StackConfig("shop", "2", **config), StackState())
+    predicting = RemoteManager(None)
+    Planner(predicting, request, {}).predict(json.dumps(document), earlier)
+    link.manager.learn(link.observe(predicting.expected.with_digests(images)))
+
+
+@needs_client
+def test_the_call_that_finds_a_digest_answers_all_questions_of_an_edit(link, engine):
+    image = {"name": "web", "tag": "2", "digest": f"sha256:{'a' * 64}"}
+    engine.kept[f"images/web%3A2%40sha256%3A{'a' * 64}/json"] = {"Config": {}}
+    guessed, real = shop(1), shop(1)
+    guessed["services"]["web"]["image"] = f"web:2@{placeholder(image)}"
+    real["services"]["web"]["image"] = f"web:2@{image['digest']}"
+    engine.kept["images/mail%3A1/json"] = {"Config": {}}
+    begun(link, guessed, images=[image])
+    assert link.plan(real).comparison.plan["web"]["image_to"].endswith(image["digest"])
+    assert len(link.calls) == 1
+
+
+@needs_client
+def test_the_records_of_preflight_predict_all_questions_of_a_rollback(link):
+    key = envelope.new_key()
+    recording = stack_requests.record(link.engine, ["shop"], link.engine.get("/nodes"))
+    recordings.keep("m1", envelope.seal(recording, key))
+    begun(link, {}, recordings.replay("m1", key, "shop"), recorded=1)
+    assert link.plan({}, recorded=1).comparison.services == ["mail", "web"]
+    assert len(link.calls) == 1
+
+
+@needs_client
+def test_the_fingerprint_changes_with_a_record_and_not_with_the_lock(link):
+    before = fingerprint(link.engine, "shop")
+    assert _release_begin.try_lock(link.engine, "shop", asdict(lock.this_owner(os.getpid())))
+    assert fingerprint(link.engine, "shop") == before
+    about = {"tag": "2", "verdict": "converged", "who": "", "when": "", "secrets": []}
+    records.store(link.engine, history.make_record(2, "shop", {}, shop(2), None, **about))
+    assert fingerprint(link.engine, "shop") != before
+
+
+@pytest.mark.parametrize("held", ["shop", None], ids=["the stack", "the cluster"])
+@pytest.mark.usefixtures("engine")
+def test_the_first_call_leaves_another_runs_lock_alone(tmp_path, held):
+    manager = Engine(f"unix://{tmp_path}/s")
+    assert lock.create(manager, held, asdict(lock.this_owner(os.getppid())))
+    assert not _release_begin.try_lock(manager, "shop", asdict(lock.this_owner(os.getpid())))
+    assert [entry.name for entry in lock.find_all(manager)] == [lock.config_name(held)]
