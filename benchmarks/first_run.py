@@ -23,8 +23,10 @@ from pathlib import Path
 from benchmarks.site import PATIENT, timed, write_inventory
 from tests.machines.cluster import ARTIFACTS, PROJECT, environment
 
-# Version 1.0 has the first name.
-BUILD_TASK = re.compile(rb"Build \| Build and push the images|\| Resolve and build the images")
+# The first two names are those of earlier versions.
+BUILD_TASK = re.compile(
+    rb"Build \| Build and push the images|\| Resolve and build the images|Build the images and plan"
+)
 NODES = 3
 DEADLINE = 1800  # seconds
 REPORTS = ARTIFACTS / "first-run"

@@ -15,6 +15,7 @@ from ..module_utils.release.config import ReleaseRequest
 from ..module_utils.release.plan import ReleasePlan
 from ..module_utils.stackfile import databases
 from ..plugin_utils._compat import controller_pid
+from ..plugin_utils.release.early_steps import step_calls
 from ..plugin_utils.release.run_locks import RunLocks
 from . import _release_plan
 
@@ -29,7 +30,8 @@ class ActionModule(_release_plan.ActionModule):
         plan, compared = decode(ReleasePlan, planned["work"]), decode(Comparison, planned)
         request = decode(ReleaseRequest, planned["request"])
         stage = self._stage_call(request, compared, plan.deploy.parts)
-        return self._act(stage, planned["pending"], self._deployment(plan, compared))
+        steps = step_calls(request, compared, plan, self._inputs) if plan.deploy.runs_steps else []
+        return self._act(stage, planned["pending"], self._deployment(plan, compared), steps)
 
     def _deployment(self, plan: ReleasePlan, compared: Comparison) -> Deployment:
         text, piped = compared.handed_over or compared.text, ""

@@ -23,6 +23,7 @@ from ..module_utils.records.history import given_sha256
 from ..module_utils.release import database_move
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import Purpose, ReleaseRequest, StackState
+from ..module_utils.release.early_steps import StepCall
 from ..module_utils.release.manager_calls import Observation, ObserveCall
 from ..module_utils.release.plan import (
     FILES,
@@ -42,7 +43,7 @@ from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.preflight.container_choice import protect_or_ask
 from ..plugin_utils.preflight.container_data import TO_SAVE, ContainerData, Mode
 from ..plugin_utils.preflight.skip_checks import is_return, skip_checks
-from ..plugin_utils.release import import_question, plan_report
+from ..plugin_utils.release import early_steps, import_question, plan_report
 from ..plugin_utils.release.inputs import RoleInputs
 from ..plugin_utils.release.planner import Planner, RejectedError
 from ..plugin_utils.release.remote_manager import RemoteManager
@@ -283,14 +284,17 @@ class ActionModule(StackAction):
         stage: StageCall,
         pending: Sequence[Mapping[str, Any]],
         deployment: Deployment | None = None,
+        steps: Sequence[StepCall] = (),
     ) -> dict[str, Any]:
-        """Push the `pending` images, stage and deploy, in one call."""
+        """Push the `pending` images, stage, run the `steps` and deploy, in one call."""
         call = {
             "stage": encode(stage),
             "pending": list(pending),
             "push_login": self._templar.template(self.variables[PUSH_LOGIN]) if pending else {},
             "deployment": encode(deployment) if deployment else None,
         }
+        if steps:
+            return early_steps.run(self, steps, **call)
         with progress.following(self, self.variables) if pending else nullcontext():
             return self.call("monsterstack.swarm._release_act", call=call)
 

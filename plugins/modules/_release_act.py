@@ -23,51 +23,16 @@ options:
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
-from typing import Any
-
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.engine.stack_deploy import Deployment
-from ..module_utils.engine.transient import retried
-from ..module_utils.images.publishing import Publisher
-from ..module_utils.images.supply_order import BuildError
-from ..module_utils.release.stage_call import StageCall
-from ..module_utils.stackfile.compose_values import ComposeError
-
-
-def run(module: AnsibleModule, call: dict[str, Any]) -> dict[str, Any]:
-    docker_host, stage = module.params["docker_host"], StageCall(**call["stage"])
-    publisher = Publisher.of(module, docker_host, call["pending"], call["push_login"])
-    try:
-        publisher.before_deploy()
-        has_staged = retried(lambda: stage.run(Engine(docker_host)))
-    except (BuildError, EngineError, ComposeError, OSError) as error:
-        return {**failure(stage.stack, error), "is_unstaged": True}
-    result: dict[str, Any] = {"changed": False}
-    if call["deployment"]:
-        docker = module.get_bin_path("docker", required=True)
-        result = Deployment(**call["deployment"]).run(docker_host, docker)
-    try:
-        publisher.after_deploy()
-    except (BuildError, EngineError) as error:
-        result = {**failure(stage.stack, error), **result}
-    return {**result, "changed": has_staged or bool(call["pending"]) or result["changed"]}
-
-
-def failure(stack: str, error: Exception) -> dict[str, Any]:
-    problem = str(error)
-    if isinstance(error, BuildError):
-        problem = f"{error} {error.log}".rstrip()
-    elif isinstance(error, OSError):
-        problem = f"{error.filename} cannot be written: {error.strerror}"
-    return {"failed": True, "msg": f"the stack {stack}: {problem}"}
+from ..module_utils.engine.client import ENGINE_OPTIONS
+from ..module_utils.release import act
 
 
 def main() -> None:
     module = AnsibleModule(argument_spec={"call": {"type": "dict"}, **ENGINE_OPTIONS})
     # No result may repeat the secrets in `call`, and no_log would also mask the stack file.
-    module.exit_json(**run(module, module.params.pop("call")))
+    module.exit_json(**act.run(module, module.params.pop("call")))
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@ module: _release_step
 short_description: "[PRIVATE] Run a job, or start the services that others wait for"
 description:
   - Deploys one step of C(stack_plan) and waits for it. A job is removed when it has ended.
+  - C(_release_act) calls this larger module in place of its own if it has steps to run.
 extends_documentation_fragment:
   - monsterstack.swarm.private
   - monsterstack.swarm.engine
@@ -23,10 +24,13 @@ options:
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
+from functools import partial
+
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine.client import ENGINE_OPTIONS
 from ..module_utils.model.codec import decode
+from ..module_utils.release import act
 from ..module_utils.release.early_steps import StepCall, run_steps
 
 
@@ -35,11 +39,10 @@ def main() -> None:
         argument_spec={"number": {"type": "int"}, "call": {"type": "dict"}, **ENGINE_OPTIONS}
     )
     call = module.params.pop("call")  # no result may repeat its passwords
-    step, docker = decode(StepCall, call["step"]), module.get_bin_path("docker", required=True)
-    (result,) = run_steps([step], module.params["docker_host"], docker, call["owner"])
-    if result.pop("failed", False):
-        module.fail_json(**{"msg": "Swarm has rejected the step.", **result})
-    module.exit_json(**result)
+    calls = [decode(StepCall, step) for step in call["steps"]]
+    docker = module.get_bin_path("docker", required=True)
+    steps = partial(run_steps, calls, module.params["docker_host"], docker, call["owner"])
+    module.exit_json(**(act.run(module, call, steps) if "stage" in call else {"steps": steps()}))
 
 
 if __name__ == "__main__":

@@ -97,6 +97,7 @@ class Deploy:
     registry_auth: bool
     in_place: bool = False  # only images and values change, so _release_act deploys
     parts: list[str] = field(default_factory=list)  # its call stages these first
+    runs_steps: bool = False  # its call also runs the early steps, in place of before.yml
 
 
 @dataclass(frozen=True)
@@ -210,6 +211,8 @@ class _Phases:
         self.paced = deploys and comparison.pace is not None
         is_plain = deploys and not (self.obstacles or self.move)
         self.in_place = is_plain and all(map(is_ordinary, comparison.plan.values()))
+        # Kept data is copied between the steps, by tasks on several nodes.
+        self.runs_steps = self.in_place and bool(comparison.steps) and not request.config.kept
 
     def prepare(self, parts: list[str], inspect: Inspect, lint: LintResult | None) -> Prepare:
         planned = self.comparison.steps if self.deploys else []
@@ -227,7 +230,7 @@ class _Phases:
         databases = (self.deploys or repairs) and bool(config.databases) and not config.recorded
         # Many applications migrate when they start, without a job.
         migrates = databases and self.deploys
-        has_early_work = bool(steps or data or leftovers or databases)
+        has_early_work = bool((steps and not self.runs_steps) or data or leftovers or databases)
         if self.in_place:
             parts = parts[:1] if has_early_work else []
         if inspect.lints or "before" in self.hooks:
@@ -273,6 +276,7 @@ class _Phases:
             registry_auth=bool({"*", *comparison.registries} & set(request.config.registries)),
             in_place=self.in_place,
             parts=parts,
+            runs_steps=self.runs_steps,
         )
 
     def verify(self) -> Verify:

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any
 
 from ...module_utils.engine.stack_deploy import Deployment
+from ...module_utils.model.codec import encode
 from ...module_utils.model.detail import Detail
 from ...module_utils.model.passwords import PLACEHOLDER
 from ...module_utils.release.comparison import Comparison
@@ -16,9 +17,12 @@ from ...module_utils.release.early_steps import StepCall
 from ...module_utils.release.plan import ReleasePlan
 from ...module_utils.rollout.convergence import Verdict
 from ...module_utils.stackfile.databases import with_passwords
-from ..output import printing
+from .._compat import controller_pid
+from ..output import printing, progress
 from .inputs import RoleInputs
-from .secret_mask import with_masked_logs
+from .run_locks import RunLocks
+from .secret_mask import SecretMask, with_masked_logs
+from .stack_role import StackAction
 
 
 def step_calls(
@@ -49,17 +53,27 @@ def step_calls(
     return calls
 
 
-def reported(
-    results: Sequence[Mapping[str, Any]], mask: Callable[[str], str], display: Any
-) -> list[dict[str, Any]]:
-    """Print what the steps did, and return their results without secrets in the logs.
+def run(action: StackAction, calls: Sequence[StepCall], **act: Any) -> dict[str, Any]:
+    """Let the manager run the steps, inside the call `act` if that is given, and print them.
 
-    The report of a failed step is left to the release's outcome, which prints it once.
+    The result has their verdicts as `early`. If a step fails, it is that step's result instead,
+    with the step's place in `calls` as `failed_step`.
     """
-    masked = [with_masked_logs(result, mask) for result in results]
-    for result in masked:
-        printing.say(display, result.get("lines", []))
-        if not result.get("failed"):
-            kind = Detail if result["verdict"] == Verdict.CONVERGED else str
-            printing.say(display, [kind(line) for line in result["report"]])
-    return masked
+    locks = RunLocks(controller_pid())
+    call = {**act, "steps": [encode(step) for step in calls]}
+    call["owner"] = locks.owner() if locks.names else None
+    mask = SecretMask(action._templar, action.variables, action._display)
+    with progress.following(action, action.variables, mask=mask):
+        result = action.call("monsterstack.swarm._release_step", call=call)
+    early: dict[str, Any] = {}
+    for index, unmasked in enumerate(result.pop("steps", ())):
+        step = with_masked_logs(unmasked, mask)
+        printing.say(action._display, step.get("lines", []))
+        result["changed"] = bool(result.get("changed") or step["changed"])
+        # The outcome prints a failed step's report.
+        if step.get("failed"):
+            return {**step, "changed": result["changed"], "early": early, "failed_step": index}
+        kind = Detail if step["verdict"] == Verdict.CONVERGED else str
+        printing.say(action._display, [kind(line) for line in step["report"]])
+        early |= step["services"]
+    return {**result, "early": early}

@@ -18,16 +18,7 @@
 
     - name: Before | Keep its verdict for the outcome
       ansible.builtin.set_fact:
-        stack_plan: "{{ stack_plan | combine({'early': __stack_step_result.services}, recursive=true) }}"
+        stack_plan: "{{ stack_plan | combine({'early': __stack_step_result.early}, recursive=true) }}"
   rescue:
-    - name: Before | Decide the outcome
-      monsterstack.swarm._release_finish:
-        after: step
-        results:
-          step: "{{ __stack_step }}"
-          failure: "{{ ansible_failed_result }}"
-          early: "{{ stack_plan.early | default({}) }}"
-      register: stack_record
-
-    - name: Before | Roll back what has changed, and fail the release
-      ansible.builtin.include_tasks: failure.yml
+    - name: Before | Fail the release
+      ansible.builtin.include_tasks: failed_step.yml

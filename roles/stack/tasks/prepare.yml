@@ -85,6 +85,7 @@
   loop_control:
     loop_var: __stack_step
     label: "{{ __stack_step.services | join(', ') }}"
+  when: not stack_plan.work.deploy.runs_steps
 
 - name: Prepare | Copy the data of containers into volumes
   ansible.builtin.include_tasks: keep_data.yml

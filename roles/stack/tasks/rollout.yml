@@ -31,6 +31,12 @@
             patience: "{{ stack_patience }}"
           when: __stack_database is truthy
       rescue:
+        - name: Fail a release whose job or early service has failed
+          ansible.builtin.include_tasks: failed_step.yml
+          vars:
+            __stack_step: "{{ stack_plan.work.prepare.steps[__stack_deployed.failed_step] }}"
+          when: ansible_failed_result.failed_step is defined
+
         # Any other error is left to the outcome.
         - name: Fail a release that has changed no service
           monsterstack.swarm.say:
@@ -82,7 +88,7 @@
           canary: "{{ __stack_watched }}"
           convergence: "{{ stack_result }}"
           smoke: "{{ __stack_smoked }}"
-          early: "{{ stack_plan.early | default({}) }}"
+          early: "{{ stack_plan.early | default(__stack_deployed.early) | default({}) }}"
       register: stack_record
 
     - name: Roll back, or complete the release

@@ -117,7 +117,7 @@ PLANS = {
         {},
         {"plan": {"web": NEW_IMAGE}, "steps": [STEP]},
         {},
-        {"parts": ["files"], "staged": ["objects"], "postponed": [], "prepares": True},
+        {"runs_steps": True, "prepares": False, "staged": [], "parts": BOTH},
     ),
     "a port": ({}, {"plan": {"web": NEW_VALUE | {"changes": ["ports"]}}}, {}, {"in_place": False}),
     "a new service": ({}, {"plan": {"web": {"action": "new"}}}, {}, {"in_place": False}),
@@ -447,7 +447,8 @@ def test_only_an_update_creates_the_databases_of_an_unchanged_stack(asked, provi
     ("compared", "lint", "expected"),
     [
         pytest.param({"plan": {"web": NEW_IMAGE}}, {}, False, id="with the deployment"),
-        pytest.param({"plan": {"web": NEW_IMAGE}, "steps": [STEP]}, {}, True, id="before a job"),
+        pytest.param({"plan": {"web": NEW_IMAGE}, "steps": [STEP]}, {}, False, id="with its job"),
+        pytest.param({"steps": [STEP]}, {}, True, id="before a job of before.yml"),
         pytest.param({}, {}, True, id="before docker_stack"),
         pytest.param(SAME, {}, True, id="without a deployment"),
         pytest.param({}, False, False, id="not before the lint"),

@@ -203,6 +203,26 @@ def test_services_are_updated_only_after_their_job_succeeds(tmp_path: Path, fail
         assert (words in done.output) == bool(failing)
 
 
+@pytest.mark.parametrize("verdict", ["converged", "failed"])
+@pytest.mark.extended
+def test_an_edit_runs_its_job_in_the_call_that_deploys(tmp_path: Path, verdict: str) -> None:
+    job = {"verdict": verdict, "report": LOG, "services": {"migrate": SERVICE}}
+    waits = [({"logs": True}, job), ({"logs": False}, {**GOOD, "services": {"db": SERVICE}})]
+    edit = {"action": "changed", "reasons": ["image"], "changes": []}
+    plan = {"steps": [STEP, JOB], "plan": {"web": edit}}
+    done = released(tmp_path, {f"{OURS}.stack_verdict": [*waits, ({}, GOOD)]}, plan=plan)
+    is_good = verdict == "converged"
+    assert done.code == (0 if is_good else 2), done.output
+    assert "Prepare |" not in done.output
+    texts = [call["seen"]["compose"][1] for call in done.of("docker_stack")]
+    assert texts == ["{db}", "{migrate}", *[PLAN["text"]] * is_good]
+    assert (tmp_path / "stacks/shop/compose.yml").exists() == is_good
+    assert "migrate | 3 tables made" in done.output
+    assert ("the job migrate did not complete" in done.output) != is_good
+    (release,) = written(tmp_path)
+    assert (release["verdict"], set(release["services"])) == (verdict, {"db", "migrate"})
+
+
 @pytest.mark.extended
 def test_kept_data_is_copied_after_the_stop_and_before_the_job(tmp_path: Path) -> None:
     parts = [Part("t1", "m1", "c1", "", "/data"), Part("t2", "localhost", "c2", "", "/data")]
