@@ -188,11 +188,13 @@ class Cluster:
 
 # Swarm, nodes and services in one call; fails where no manager answers for a cluster. A node has 20
 # seconds to say so: without a quorum Docker's own questions to a leader take as long.
+# A timer may remove a scheduled job's run between the list of the services and their inspection.
 SPECS = """timeout 20 sh -ec '
 docker info --format "{{json .Swarm.Cluster.Spec}}"
 docker node inspect $(docker node ls -q)
-services=$(docker service ls -q)
-[ -z "$services" ] || docker service inspect $services'"""
+inspect() { ids=$(docker service ls -q) && { [ -z "$ids" ] || docker service inspect $ids; }; }
+services=$(inspect) || services=$(inspect)
+printf "%s\\n" "$services"'"""
 
 STACK_SERVICES = r"service (?!registry/)[^/]+/.*"  # releases of a stack
 ROLLED = r"service [^/]+/TaskTemplate/ForceUpdate"  # tasks moved in good order
