@@ -7,7 +7,7 @@ from __future__ import annotations
 import hashlib
 import json
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Any
 
@@ -50,10 +50,18 @@ class ObserveCall:
 
     def run(self, engine: Engine, tools: Tools) -> Observation:
         """Run the tools, then send the requests. Raises ComposeError and EngineError."""
+        methods: dict[str, Callable[..., Any]] = {
+            "stack_config": tools.stack_config,
+            "rehearse": tools.rehearse,
+            "schedule_problem": tools.schedule_problem,
+            "pull": tools.pull,
+            "try_pull": tools.try_pull,
+            "changed_files": tools.changed_files,
+        }
         results, responses = {}, {}
         for call in self.tool_calls:
             method, *args = json.loads(call)
-            results[call] = getattr(tools, method)(*args)
+            results[call] = methods[method](*args)
         for name in self.requests:
             responses[name] = response = observation.respond(engine, name)
             if not 0 < response["status"] < 500:

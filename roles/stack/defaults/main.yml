@@ -2,7 +2,7 @@
 # Name of the stack.
 # stack_name: shop
 
-# Set by this collection's playbooks: the values of many inputs below, by their names without `stack_`.
+# Set by this collection's playbooks: the whole configuration, which replaces the inputs of the same names.
 stack_resolved_config: {}
 
 # The compose file's template on the controller, or the stack file as data, as

@@ -33,7 +33,7 @@
     - name: Wait for the lock, log in or supply the images, and decide
       ansible.builtin.include_tasks: stepwise.yml
       when: stack_plan.request.purpose | default('') != 'release'
-      tags: [images, stack]
+      tags: [always]
 
     - name: With the probe
       tags: [stack]
