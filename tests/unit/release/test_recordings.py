@@ -201,6 +201,14 @@ def test_a_file_that_cannot_be_written_fails_without_a_record_or_a_rollback(tmp_
 
 
 @pytest.mark.extended
+def test_the_tag_images_looks_the_images_up_and_deploys_nothing(tmp_path):
+    preflight = {**AS_SITE[0], "vars": {**AS_SITE[0]["vars"], "preflight_parts": ["images"]}}
+    done = release(tmp_path, [preflight, AS_SITE[1]], "--tags=images", "-e", "tag=2")
+    assert done.code == 0, done.output
+    assert done.order("_image_info", "_stack_release", "docker_stack") == ["_image_info"]
+
+
+@pytest.mark.extended
 def test_one_run_deploys_several_stacks(tmp_path):
     (tmp_path / "stacks/blog").mkdir(parents=True)
     (tmp_path / "stacks/blog/stack.yml").write_text("services: {web: {image: 'web:1'}}")
