@@ -34,7 +34,7 @@ docker node update --label-rm:
 docker service rm:
   test: "tests/unit/nodes/test_modules.py::test_a_leftover_migration_job_is_removed_only_after_it_completes"
   where:
-    - plugins/modules/_job_absent.py
+    - plugins/module_utils/release/leftover_job.py
 docker service update --force:
   test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:

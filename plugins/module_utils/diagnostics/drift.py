@@ -19,14 +19,14 @@ from typing import Any
 from ..backup import restores
 from ..edge import isolation
 from ..engine import lock, rehearsal
-from ..engine.client import Engine, short_name
+from ..engine.client import IMAGE_LABEL, Engine, short_name
 from ..engine.host import STACK_LABEL
 from ..model import stopped
 from ..model.api import Api
 from ..model.findings import Finding, warning
 from ..records import history
 from ..records.migration import read_migrated
-from ..records.stored import IMAGE_LABEL, Record, current_record
+from ..records.stored import Record, current_record
 from ..release import deployable, halt, spec_diff
 from ..stackfile import compose, mounts, relay
 from ..stackfile.compose_values import ComposeError

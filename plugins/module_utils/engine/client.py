@@ -37,6 +37,8 @@ LOCK_LABEL = "monsterstack.swarm.lock"
 PROJECT_LABEL = "monsterstack.swarm.project"
 # A swarm that has a config with this label is a rehearsal of a recovery.
 REHEARSAL_LABEL = "monsterstack.swarm.rehearsal"
+# `docker stack deploy` writes the image's name here again.
+IMAGE_LABEL = "com.docker.stack.image"
 
 ENGINE_OPTIONS: dict[str, Any] = {"docker_host": {"type": "str", "default": DEFAULT_HOST}}
 

@@ -10,7 +10,7 @@ import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ..engine.client import short_name
+from ..engine.client import IMAGE_LABEL, short_name
 from ..model import replaced, stopped
 from ..model.api import Api
 from ..model.codec import encode
@@ -21,7 +21,7 @@ from ..model.references import familiar, parse_reference
 from ..stackfile import compose, mounts
 from ..stackfile.schedule import is_cronjob
 from .source import Source
-from .stored import FORMAT, IMAGE_LABEL, Record, current_record
+from .stored import FORMAT, Record, current_record
 
 # Records that differ only in these keys describe the same release.
 INCIDENTAL = (

@@ -19,8 +19,6 @@ FORMAT = 2
 RELEASE_LABEL = "monsterstack.swarm.release"
 # A config's data cannot change, so registry/refill.py amends it with labels.
 MOVED_LABEL, LOST_LABEL, LOST = f"{RELEASE_LABEL}.moved", f"{RELEASE_LABEL}.lost", "lost"
-# `docker stack deploy` writes the image's name here again.
-IMAGE_LABEL = "com.docker.stack.image"
 # A record keeps this many retired images, for nodes that still have them.
 RETIRED_KEPT = 200
 

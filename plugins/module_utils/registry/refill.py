@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any
 
 from ..engine import specs
-from ..engine.client import Engine
+from ..engine.client import IMAGE_LABEL, Engine
 from ..engine.host import STACK_LABEL
 from ..model import stopped
 from ..model.api import Api
@@ -20,7 +20,6 @@ from ..model.run_labels import labels_of
 from ..records import history
 from ..records.migration import read_migrated
 from ..records.stored import (
-    IMAGE_LABEL,
     LOST_LABEL,
     MOVED_LABEL,
     RELEASE_LABEL,

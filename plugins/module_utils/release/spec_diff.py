@@ -9,10 +9,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..engine.client import IMAGE_LABEL
 from ..model import passwords
 from ..model.api import Api
 from ..records.history import same_image
-from ..records.stored import IMAGE_LABEL
 
 # KEYS maps paths in a service's Spec to a stack file's keys; the longest matching path wins.
 _CONTAINER = "TaskTemplate/ContainerSpec"

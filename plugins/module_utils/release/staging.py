@@ -8,11 +8,10 @@ import base64
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ..engine.client import Engine, EngineError, stack_filter
+from ..engine.client import IMAGE_LABEL, Engine, EngineError, stack_filter
 from ..engine.specs import update
 from ..model import subnets
 from ..model.modes import mode_name
-from ..records.stored import IMAGE_LABEL
 from ..stackfile import objects
 
 

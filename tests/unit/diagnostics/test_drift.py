@@ -18,12 +18,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics imp
     status_page,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import IMAGE_LABEL
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stopped
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
-from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import (
-    IMAGE_LABEL,
-    read_records,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import read_records
 from ansible_collections.monsterstack.swarm.plugins.module_utils.results.run_result import RunResult
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import mounts, relay
 from ansible_collections.monsterstack.swarm.tests.unit import status_sample

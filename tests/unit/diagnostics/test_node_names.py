@@ -93,7 +93,7 @@ def test_the_doctor_names_differing_engines_by_the_inventory():
 def test_a_module_gets_the_inventory_names_for_its_messages(monkeypatch):
     hostvars = {"m1": {"preflight_host": {"hostname": "vps"}}, "w1": {}}
     task_vars = {"groups": {"managers": ["m1"], "workers": ["w1"]}, "hostvars": hostvars}
-    monkeypatch.setenv(wire.NAMES_VARIABLE, progress._node_names(task_vars)[wire.NAMES_VARIABLE])
+    monkeypatch.setenv(wire.NAMES_VARIABLE, progress.node_names(task_vars)[wire.NAMES_VARIABLE])
     nodes = [{"ID": name[0], "Description": {"Hostname": name}} for name in ("vps", "other")]
     snapshot = Snapshot([], [], frozenset(), nodes, 0)
     assert snapshot.shown_names == {"v": "m1", "o": "other"}

@@ -299,6 +299,8 @@ def harmless(module: str, short: str, args: Any, local: bool) -> bool:
         return False
     if short in STATE_READ and args.get("state") == "read":
         return True
+    if short == "_containers":
+        return args["operation"] in ("logs", "stats", "find")
     sources = [ROOT / "plugins" / kind / f"{short}.py" for kind in ("modules", "action")]
     texts = [path.read_text(encoding="utf-8") for path in sources if path.exists()]
     return bool(texts) and not any(REPORTS_CHANGE.search(text) for text in texts)
@@ -327,6 +329,8 @@ TASKS: dict[str, tuple[dict[str, Any], bool]] = {
         False,
     ),
     "another condition": ({"ansible.builtin.reboot": {}, "when": "not x | default(false)"}, True),
+    "a container's log": ({"monsterstack.swarm._containers": {"operation": "logs"}}, False),
+    "a container's command": ({"monsterstack.swarm._containers": {"operation": "exec"}}, True),
     "a command": ({"ansible.builtin.command": "true"}, True),
     "a file of a host": ({"ansible.builtin.copy": {}}, True),
     "a file of the controller": (

@@ -7,6 +7,9 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.action import _release_finish
 from ansible_collections.monsterstack.swarm.plugins.module_utils.jobs import runs
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import redaction
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.comparison import (
+    Comparison,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import ended
 
 TOKEN = "made-up-4f9a2c71"
@@ -36,7 +39,7 @@ def test_the_log_of_a_scheduled_job_is_masked():
 def test_a_health_check_shows_neither_a_variable_nor_a_secret():
     compose = {"services": {"web": {"environment": {"TOKEN": TOKEN}}}}
     action = SimpleNamespace(
-        _comparison=SimpleNamespace(compose=compose, jobs={}),
+        _comparison=Comparison(True, ["web"], 0, compose=compose),
         _templar=SimpleNamespace(template=lambda value: value),
         _display=None,
         variables={"stack_secrets": {"db": "walnut"}},
