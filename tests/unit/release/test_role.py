@@ -515,7 +515,7 @@ def test_a_run_that_must_keep_images_rejects_an_image_change(tmp_path: Path) -> 
 @pytest.mark.extended
 def test_an_image_that_was_set_by_hand_is_replaced(tmp_path: Path) -> None:
     """Docker's client would keep it: it compares the file with a label, not with what runs."""
-    change = {"action": "changed", "reasons": ["image", "drift"], "unjudged": True}
+    change = {"action": "changed", "reasons": ["image", "drift"], "changes": [], "unjudged": True}
     done = released(tmp_path, plan={"plan": {"web": change}})
     assert done.code == 0, done.output
     asked = [call["args"].get("state") for call in done.of("_stack_release")]

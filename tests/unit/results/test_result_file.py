@@ -50,7 +50,7 @@ def test_a_run_writes_its_errors_and_releases_to_result_json(tmp_path: Path) -> 
     assert done.code == 2, done.output
     text = (stage.folder / "artifacts/staged/result.json").read_text()
     result = json.loads(text)
-    assert result["errors"] == ["m2: node_drain: failed", "w1: too old.", "w2: too old."]
+    assert result["errors"] == ["m2: _node_drain: failed", "w1: too old.", "w2: too old."]
     assert (result["succeeded"], result["playbook"]) == (False, "staged.yml")
     (release,) = result["releases"]
     assert (release["stack"], release["number"], release["verdict"]) == ("shop", 7, "converged")

@@ -190,7 +190,7 @@ def test_a_promotion_deploys_the_digest_without_a_lookup_or_a_build(tmp_path, mo
     files = {"stack.yml": "services: {web: {build: .}}", "Dockerfile": "FROM scratch"}
     done = recordings.release(tmp_path, "rolling_update.yml", "-e", "images_from=try", files=files)
     assert done.code == 0, done.output
-    assert done.of("_host_info")[0]["args"]["releases"] == ["try"]
+    assert done.of("_host_info")[0]["args"]["releases"] == ["shop", "try"]
     assert THEIRS["web"] in json.dumps(done.of("_stack_release")[0])
     assert not done.of("_image_info")
 
