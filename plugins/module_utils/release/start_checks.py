@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Check a starting task of a routed Compose service every second, instead of every five.
+"""Check a starting task of a routed Compose service four times a second, not every five seconds.
 
 The setting is part of the task's spec, so a service gets it only with tasks that are new anyway.
 Services without a route keep Docker's default: an earlier check would more often reach the
@@ -18,7 +18,7 @@ from ..records import history
 from ..stackfile.dialect import notes_of
 from . import task_spec
 
-KEY, INTERVAL = "start_interval", "1s"
+KEY, INTERVAL = "start_interval", "250ms"
 LEAST_API = (1, 44)  # Docker 25; an older engine or client rejects the key
 
 

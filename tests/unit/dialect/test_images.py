@@ -177,7 +177,7 @@ def start_interval(found):
 @pytest.mark.parametrize(
     ("image", "body"), [("plain:2", {}), ("plain:1", {"environment": {"A": "1"}})]
 )
-def test_only_new_tasks_are_checked_every_second(manager, image, body):
+def test_only_new_tasks_are_checked_more_often(manager, image, body):
     manager.api = "1.43"
     earlier = manager.plan("plain:1")
     assert start_interval(earlier) is None
@@ -185,14 +185,14 @@ def test_only_new_tasks_are_checked_every_second(manager, image, body):
     manager.api = "1.44"
     assert manager.plan("plain:1").changes == {}
     changed = manager.plan(image, **body)
-    assert start_interval(changed) == "1s"
+    assert start_interval(changed) == "250ms"
     manager.record(changed.compose)
     assert manager.plan(image, **body).changes == {}
     assert start_interval(manager.roll_back(1)) is None
 
 
 @needs_client
-@pytest.mark.parametrize(("own", "interval"), [({}, "1s"), ({"start_interval": "7s"}, "7s")])
+@pytest.mark.parametrize(("own", "interval"), [({}, "250ms"), ({"start_interval": "7s"}, "7s")])
 def test_a_users_check_keeps_its_own_start_interval(manager, own, interval):
     found = manager.plan("plain:1", healthcheck={"test": ["CMD", "true"], **own})
     assert start_interval(found) == interval
