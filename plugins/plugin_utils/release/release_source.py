@@ -30,7 +30,7 @@ def record_options(
     if not inputs or config.values_only or not (source := checked_out(inputs["folder"])):
         return options
     options["commit"] = source.commit
-    if not (config.recorded or _keeps_older_builds(config, inputs, variables["hostvars"])):
+    if not (config.recorded or _keeps_older_builds(config, inputs, variables)):
         options["source"] = encode(source)
     return options
 
@@ -44,10 +44,13 @@ def checked_out(stack_folder: str) -> Source | None:
 
 
 def _keeps_older_builds(
-    config: StackConfig, inputs: Mapping[str, Any], hostvars: Mapping[str, Any]
+    config: StackConfig, inputs: Mapping[str, Any], variables: Mapping[str, Any]
 ) -> bool:
     """Return whether an image lacks the checkout's sources, as after site.yml or scale.yml."""
-    facts = [host.get(HOST_INFO) or {} for host in hostvars.values()]
+    # The host of one of several stacks has its facts as a template, which hostvars cannot evaluate.
+    groups = variables["groups"]
+    nodes = [*groups["managers"], *groups.get("workers", ())]
+    facts = [variables["hostvars"][name].get(HOST_INFO) or {} for name in nodes]
     seeds = [host["sources"] for host in facts if "sources" in host]
     folder = f"{inputs['folder']}/../.."
     stale = changed_sources(inputs["build"], config.images, seeds, folder, inputs["build_args"])

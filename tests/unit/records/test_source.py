@@ -87,6 +87,7 @@ def project(tmp_path):
 def options(project, entries=(), **config):
     inputs = {"folder": str(project / "stacks/shop"), "build": {}, "build_args": {}}
     variables = {"preflight_inputs": {"stacks": {"shop": inputs}}}
+    variables["groups"] = {"managers": ["m1"]}
     variables["hostvars"] = {"m1": {HOST_INFO: {"sources": {}}}}
     comparison = Comparison(True, [], 0, plan=dict(entries))
     return release_source.record_options(StackConfig("shop", "1", **config), comparison, variables)

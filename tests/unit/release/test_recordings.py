@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import subprocess
 import re
 from pathlib import Path
 
@@ -208,8 +209,10 @@ def test_the_tag_images_looks_the_images_up_and_deploys_nothing(tmp_path):
     assert done.order("_image_info", "_stack_release", "docker_stack") == ["_image_info"]
 
 
-@pytest.mark.extended
-def test_one_run_deploys_several_stacks(tmp_path):
+def test_one_run_deploys_and_records_several_stacks_of_a_repository(tmp_path):
+    git = ["git", "-C", tmp_path, "-c", "user.name=Ann", "-c", "user.email=ann@example.org"]
+    subprocess.run([*git, "init", "--quiet"], check=True)
+    subprocess.run([*git, "commit", "--quiet", "--allow-empty", "-m", "Add a blog"], check=True)
     (tmp_path / "stacks/blog").mkdir(parents=True)
     (tmp_path / "stacks/blog/stack.yml").write_text("services: {web: {image: 'web:1'}}")
     preflight, each_stack = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
@@ -217,6 +220,8 @@ def test_one_run_deploys_several_stacks(tmp_path):
     done = release(tmp_path, [preflight, each_stack, AS_SITE[1]], stacks=["shop", "blog"])
     assert done.code == 0, done.output
     assert sorted(call["args"]["name"] for call in done.of("docker_stack")) == ["blog", "shop"]
+    sources = [call["args"]["source"] for call in done.calls if "source" in call["args"]]
+    assert [source["subject"] for source in sources] == ["Add a blog"] * 2
 
 
 INPUTS = [
