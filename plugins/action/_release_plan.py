@@ -403,5 +403,6 @@ def _plan_from_facts(
 def _result(
     compared: Mapping[str, Any], request: ReleaseRequest, plan: ReleasePlan, changed: bool
 ) -> dict[str, Any]:
-    """Return `stack_plan`. Its public keys are the results of stack_release."""
-    return {**compared, "request": encode(request), "work": encode(plan), "changed": changed}
+    """Return `stack_plan`, which has the stack file with its environment values."""
+    planned = {"request": encode(request), "work": encode(plan), "changed": changed}
+    return {**compared, **planned, **printing.UNSHOWN}

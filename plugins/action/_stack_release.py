@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..module_utils.records.history import given_sha256
-from ..plugin_utils.output.printing import Speaking
+from ..plugin_utils.output.printing import UNSHOWN, Speaking
 
 
 class ActionModule(Speaking):
@@ -22,4 +22,4 @@ class ActionModule(Speaking):
         made_of = given_sha256(text, *beside) if standing and text else None
         if made_of and standing["given_sha256"] == made_of:
             return {"changed": False, **standing}
-        return super().run(tmp, task_vars)
+        return {**super().run(tmp, task_vars), **UNSHOWN}  # a record has environment values

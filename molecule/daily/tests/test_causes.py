@@ -89,3 +89,13 @@ def test_a_rendering_has_no_secret_and_spares_the_compose_file(site):
     written = (site.folder / COMPOSE).read_text()
     assert site.run("lint", "--render", COMPOSE).code == 2
     assert (site.folder / COMPOSE).read_text() == written
+
+
+def test_the_most_verbose_output_has_no_value_of_the_vault(site):
+    site.write("page.txt", "verbose")
+    runs = [site.succeed(command, "-vvvv") for command in ("deploy", "rollback", "apply")]
+    runs += [site.succeed(command, "-vvvv") for command in ("releases", "status", "restart")]
+    site.edit(COMPOSE, "    restart:", '    command: "false"\n    restart:')
+    runs.append(site.run("deploy", "-vvvv"))
+    assert runs[-1].code == 2
+    assert not [line for run in runs for line in run.output.splitlines() if SECRET_KEY in line]

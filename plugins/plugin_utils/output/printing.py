@@ -28,6 +28,8 @@ from .advice import as_typed
 
 ONE_LINE = "The cause is in the line above."
 UNPRINTED = "unprinted"  # in a result: its `findings` are left to the callback
+# Callbacks print a result with this key at no verbosity. Unlike with no_log, they can read it.
+UNSHOWN = {"_ansible_verbose_override": True}
 DETAILS, LOGS = "details", "logs"  # for keep_lines: what was not printed, and the printed logs
 
 

@@ -174,6 +174,14 @@ def test_new_images_or_values_take_one_call_to_begin_and_one_to_act(tmp_path, co
     assert deployed["seen"]["compose"] == ["0o600", PLAN["text"]]
 
 
+def test_no_verbosity_prints_the_values_of_a_failed_release(tmp_path):
+    document = {"services": {"web": {"image": "web:2", "environment": {"TOKEN": "walnut-1234"}}}}
+    compared = {**EDIT, "compose": document, "text": json.dumps(document)}
+    done = release(tmp_path, *UPDATE, "-vvv", compared=compared, verdicts=[ROLLED_BACK])
+    assert (done.code, "walnut-1234" in json.dumps(done.calls)) == (2, True), done.output
+    assert "walnut-1234" not in done.output
+
+
 @pytest.mark.parametrize(
     "tried", [{"others": ["bob"]}, {"fingerprint": "b"}], ids=["held", "newer"]
 )
