@@ -75,13 +75,6 @@ options:
     type: list
     elements: str
     default: []
-  standing:
-    description:
-      - What C(releases) of C(_host_info) has under this name.
-      - Where the current release was made from the same O(compose_text) and O(jobs), and runs well
-        without a change, this is the answer, and the host is not asked. It has C(stands),
-        C(deploy_needed), C(ill), C(services), C(seconds_needed) and C(settled).
-    type: dict
   release:
     description: Number of a release to return whole, its compose file included.
     type: int
@@ -198,7 +191,6 @@ def main() -> None:
             "jobs": {"type": "list", "elements": "str", "default": []},
             "volumes": {"type": "dict"},
             "recreate": {"type": "list", "elements": "str", "default": []},
-            "standing": {"type": "dict"},
             "release": {"type": "int"},
             "pipeline": {"type": "int"},
             "secret_names": {"type": "dict", "default": {}, "no_log": False},

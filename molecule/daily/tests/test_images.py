@@ -14,6 +14,8 @@ DB, BASE = (f"registry.swarm.internal:5443/upstream/{name}:latest" for name in (
 # As a real database does, the stand-in converts its data and rejects that of a later version.
 SERVER = "[ $(cat /data/v || echo 0) -le $V ] && echo $V >/data/v && exec sleep 1d"
 REPOSITORIES = "/var/lib/docker/volumes/registry_data/_data/docker/registry/v2/repositories"
+# Docker pushes an attestation to the same tag at once, which the registry may answer with 500.
+BUILD = "BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build -q"
 ALWAYS = {"restart": "always", "stop_grace_period": "1s"}
 
 
@@ -22,7 +24,7 @@ def publish(site, version, *images):
     lab = cluster().machines
     text = f"FROM {lab.gateway}:{lab.mirror_port}/debian-python:3.13\nENV V={version}\nCMD {SERVER}"
     for image in images:
-        site.node.run(f"echo '{text}' | docker build -q -t {image} - && docker push -q {image}")
+        site.node.run(f"echo '{text}' | {BUILD} -t {image} - && docker push -q {image}")
 
 
 def inside(site, service, command):

@@ -177,8 +177,7 @@ def release_summary(
         lines.append(Detail(f"  made from {used}; not read: {other}"))
     if is_plain and files.get("recorded") and not dry:
         lines.append(
-            "  if the bad change is in the stack's files, revert it there too: the next site.yml "
-            "releases them"
+            "  if the bad change is in the stack's files, revert it there before the next release"
         )
     where = "on every node"
     if hosts := (result.get("ports") or {}).get(str(port)):

@@ -99,6 +99,8 @@ class OpenReleases:
     def _repetition(self, release: _Release) -> str:
         """Return the run's command. Unknown variables are left out, as they may be passwords."""
         plan = release.plan
+        if "other_variables" in self.typed:  # a further run, such as one of a recovery
+            return "the same command again"
         if self.playbook == "rollback.yml":
             return _rollback(plan.stack, release.restores)
         playbook = {"deploy.yml": "rolling_update.yml"}.get(self.playbook, self.playbook)

@@ -37,7 +37,7 @@
       {{ lookup('ansible.builtin.file', role_path ~ '/files/launcher.py', rstrip=false) }}
 
 # A configuration that cannot open the repository never replaces one that can.
-- name: Install | Test the configuration, and create a missing repository
+- name: Install | Install the configuration and open the repository
   monsterstack.swarm._volume_backup:
     command: install
     config: "{{ __volume_backup_plan.config }}"

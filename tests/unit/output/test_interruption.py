@@ -49,6 +49,10 @@ def test_the_command_that_finishes_a_release_has_its_options(playbook, typed, co
     assert commands(playbook, typed) == [f"monsterstack {command}", RETURN]
 
 
+def test_a_further_run_leaves_the_repetition_to_the_users_command():
+    assert commands("site.yml", {"other_variables": []})[0] == "the same command again"
+
+
 @pytest.mark.usefixtures("_as_command")
 def test_an_interrupted_rollback_is_finished_by_its_number():
     failed = ("verify", {"rolls_back": True, "next": "failure"})
