@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ..module_utils.engine import envelope
 from ..plugin_utils.output.printing import UNSHOWN, Speaking
 
 
@@ -15,4 +16,8 @@ class ActionModule(Speaking):
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
-        return {**super().run(tmp, task_vars), **UNSHOWN}
+        key = self._task.args["envelope_key"] = envelope.new_key()
+        result = super().run(tmp, task_vars)
+        if sealed := result.pop("sealed", None):
+            result |= envelope.unseal(sealed, key)
+        return {**result, **UNSHOWN}

@@ -136,6 +136,9 @@ options:
       - The current one and the one a rollback leads to are never forgotten.
     type: int
     default: 10
+  envelope_key:
+    description: Hides the result from Ansible's logs. Filled in by the action plugin.
+    type: str
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -145,6 +148,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.comparison import cluster as comparison
+from ..module_utils.engine import envelope
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.transient import retried
 from ..module_utils.images import data_images
@@ -206,6 +210,7 @@ def main() -> None:
             "who": {"type": "str", "default": ""},
             "secrets": {"type": "list", "elements": "str", "no_log": False},
             "keep": {"type": "int", "default": 10},
+            "envelope_key": {"type": "str", "no_log": True},
             **ENGINE_OPTIONS,
         },
         mutually_exclusive=[("compose", "compose_text")],
@@ -217,7 +222,10 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        module.exit_json(**work(module, Engine(module.params["docker_host"])))
+        result = work(module, Engine(module.params["docker_host"]))
+        if key := module.params["envelope_key"]:
+            result = {"changed": result["changed"], "sealed": envelope.seal(result, key)}
+        module.exit_json(**result)
     except comparison.NoRecordError as error:
         module.fail_json(msg=str(error))
     except (EngineError, ComposeError) as error:
