@@ -3,6 +3,7 @@
 import json
 
 import pytest
+import yaml
 
 from tests.machines.cluster import cluster, until
 from tests.machines.daily import COMPOSE, SECRET_KEY, STACK, VARIABLES
@@ -95,7 +96,11 @@ def test_the_most_verbose_output_has_no_value_of_the_vault(site):
     site.write("page.txt", "verbose")
     runs = [site.succeed(command, "-vvvv") for command in ("deploy", "rollback", "apply")]
     runs += [site.succeed(command, "-vvvv") for command in ("releases", "status", "restart")]
-    site.edit(COMPOSE, "    restart:", '    command: "false"\n    restart:')
+    build = yaml.safe_load((site.folder / COMPOSE).read_text())["services"]["web"]["build"]
+    job = {"build": build, "command": "true", "restart": "no"}
+    waits = {"migrate": {"condition": "service_completed_successfully"}}
+    web = {"command": "false", "depends_on": waits}
+    site.merge(COMPOSE, {"services": {"web": web, "migrate": job}})
     runs.append(site.run("deploy", "-vvvv"))
-    assert runs[-1].code == 2
+    assert runs[-1].result["releases"][0]["put_back"], runs[-1].output
     assert not [line for run in runs for line in run.output.splitlines() if SECRET_KEY in line]

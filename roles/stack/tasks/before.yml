@@ -19,6 +19,7 @@
     - name: Before | Keep its verdict for the outcome
       ansible.builtin.set_fact:
         stack_plan: "{{ stack_plan | combine({'early': __stack_step_result.early}, recursive=true) }}"
+      no_log: true  # the plan has environment values
   rescue:
     - name: Before | Fail the release
       ansible.builtin.include_tasks: failed_step.yml

@@ -81,11 +81,11 @@
 
 - name: Prepare | Run the jobs
   ansible.builtin.include_tasks: before.yml
-  loop: "{{ stack_plan.work.prepare.steps }}"
+  # With `when`, -v would print each skipped step with its environment values.
+  loop: "{{ [] if stack_plan.work.deploy.runs_steps else stack_plan.work.prepare.steps }}"
   loop_control:
     loop_var: __stack_step
     label: "{{ __stack_step.services | join(', ') }}"
-  when: not stack_plan.work.deploy.runs_steps
 
 - name: Prepare | Copy the data of containers into volumes
   ansible.builtin.include_tasks: keep_data.yml
