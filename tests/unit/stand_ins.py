@@ -167,6 +167,7 @@ class Stage:
                 "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"),
                 "ANSIBLE_COLLECTIONS_PATH": str(self.collections),
                 "ANSIBLE_STDOUT_CALLBACK": self.callback,
+                "ANSIBLE_CALLBACK_PLUGINS": str(PROJECT / "tests/unit/callback_plugins"),
                 "ANSIBLE_SSH_EXTRA_ARGS": "-o ProxyCommand=false",  # the hosts do not exist
                 "STAND_INS": str(self.stand_ins),
                 "NO_COLOR": "1",

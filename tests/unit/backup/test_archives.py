@@ -279,7 +279,7 @@ def test_a_resumed_restore_restores_volumes_and_keeps_the_swarm_state(tmp_path: 
 def test_only_the_chosen_manager_becomes_a_single_node_cluster(tmp_path: Path) -> None:
     """Dry, because the role restarts an engine."""
     role = {
-        "role": f"{OURS}.recovery",
+        "role": f"{OURS}.recover_quorum",
         "recover_quorum_manager": "m2",
         "recover_quorum_force": True,
         "recover_quorum_managers": ["m1", "m2"],

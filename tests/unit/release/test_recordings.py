@@ -109,9 +109,9 @@ def assert_as_recorded(name, found, tmp_path):
     assert found == json.loads(file.read_text())
 
 
-def printed_plan(output):
-    """Return the fields of the ReleasePlan that -v has printed, without their phases."""
-    plan = yaml.safe_load(re.search(r"^    work:\n((?: {5,}.*\n)+)", output, re.MULTILINE)[1])
+def first_plan(tmp_path):
+    """Return the fields of the run's first ReleasePlan, without their phases."""
+    plan = json.loads((tmp_path / "stage/stand_ins/plan.json").read_text())
     for phase in PHASES:
         plan |= plan.pop(phase, {})
     return plan
@@ -133,7 +133,7 @@ RELEASES = {
 @pytest.mark.parametrize("name", RELEASES)
 def test_a_release_matches_its_recording(tmp_path, name):
     command, cluster = RELEASES[name]
-    done = release(tmp_path, *command, "-v", **cluster)
+    done = release(tmp_path, *command, **cluster)
     assert done.code == (2 if name == "rolled-back" else 0), done.output
     (file,) = tmp_path.glob("stage/artifacts/*/result.json")
     result = {**json.loads(file.read_text()), "started": None, "seconds": None}
@@ -143,7 +143,7 @@ def test_a_release_matches_its_recording(tmp_path, name):
         for call in done.calls
         if not call["module"].endswith(preflight)
     ]
-    found = {"plan": printed_plan(done.output), "result": result, "calls": calls}
+    found = {"plan": first_plan(tmp_path), "result": result, "calls": calls}
     assert_as_recorded(name, found, tmp_path)
 
 

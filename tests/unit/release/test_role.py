@@ -559,6 +559,7 @@ SEES = """#!/usr/bin/python
 from ansible.module_utils.basic import AnsibleModule
 
 names = "compose addresses asked_from checks edge inside port request_timeout timeout".split()
+names.append("envelope_key")
 module = AnsibleModule({name: {"type": "raw"} for name in names})
 module.exit_json(msg=f"in the journal: {not module.no_log}")
 """

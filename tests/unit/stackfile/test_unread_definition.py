@@ -53,7 +53,7 @@ def test_removing_the_swarm_is_rejected_with_an_invalid_definition(tmp_path):
 @pytest.mark.parametrize("key", ["pins", "derived_secrets"])
 def test_a_rollback_takes_secrets_and_tag_from_the_record(tmp_path, key):
     wishes = {"preflight_from_record": True, "preflight_release": True}
-    again = {"name": f"{OURS}._preflight", "tasks_from": "inputs.yml"}
+    again = {"name": f"{OURS}.preflight", "tasks_from": "inputs.yml"}
     kept = "{{ lookup('monsterstack.swarm._context', 'kept_secrets') }}"
     shown = {"values": "{{ __stack_secrets }}", "kept": kept}
     release = {
