@@ -18,6 +18,7 @@ minor_changes:
   - >-
     ``init`` completes an existing ``.gitignore`` in every project, and ignores an untracked ``.env``.
 bugfixes:
+  - Verbose output no longer has the environment values of a release or of its rollback.
   - >-
     A build's log is masked like a task's, so its arguments and secrets no longer appear on the screen,
     in ``result.json`` or in ``junit.xml``.

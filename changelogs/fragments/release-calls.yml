@@ -3,6 +3,7 @@ minor_changes:
   - >-
     A release of new images or values, and a rollback, make two calls to the manager after preflight: one locks, builds and
     observes, and one pushes and deploys. ``docker_stack`` still creates a stack and changes its structure.
+  - A routed Compose service is checked four times a second while it starts. The next release replaces its tasks once.
   - A rollback no longer logs in to the registry again.
 breaking_changes:
   - >-
