@@ -57,5 +57,5 @@ def test_only_a_generated_registry_password_gets_the_lowest_cost(password, cost)
 
 def test_nearly_all_generated_passwords_are_recognised() -> None:
     generator, characters = random.Random(1), string.ascii_letters + string.digits
-    passwords = ("".join(generator.choices(characters, k=32)) for _ in range(10_000))
+    passwords = ("".join(generator.choices(characters, k=32)) for _try in range(10_000))
     assert sum(map(looks_generated, passwords)) > 9950
