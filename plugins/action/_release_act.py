@@ -35,7 +35,7 @@ class ActionModule(_release_plan.ActionModule):
 
     def _deployment(self, plan: ReleasePlan, compared: Comparison) -> Deployment:
         text, piped = compared.handed_over or compared.text, ""
-        # The file on the manager has variables in place of the passwords of databases.
+        # The stored stack file has no database passwords, so Docker gets a copy that has them.
         if passwords.PLACEHOLDER.search(text):
             key = str(self._inputs.value("secret_key"))
             piped = databases.with_passwords(text, plan.stack, key)

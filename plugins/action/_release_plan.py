@@ -248,7 +248,7 @@ class ActionModule(StackAction):
         return self._read_observation(result, call["key"])
 
     def _observe_call(self, request: ReleaseRequest, questions: ObserveCall) -> dict[str, Any]:
-        """Return the options of observing.observe."""
+        """Return the request with which the manager answers the plan's `questions`."""
         is_first, is_continued = not self._observed, self._task.args.get("step") == "inspected"
         return {
             "stack": request.config.name,

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""_stack_release: see the module of that name for its documentation."""
+"""Run the module _stack_release, and keep its result out of the output."""
 
 from __future__ import annotations
 

@@ -23,7 +23,7 @@ def part_of(path: Path) -> Path:
 
 
 def write(path: Path, content: str | bytes, mode: int = PRIVATE, is_shared: bool = False) -> None:
-    """Put a new file in place of a file or link, whole even after a power loss. Raises OSError.
+    """Write a file atomically and flush it. A link at `path` is replaced. Raises OSError.
 
     With `is_shared`, several processes may write the path at once. What a killed one leaves behind
     is then never removed, so the content must be no secret.

@@ -21,7 +21,7 @@ ALL_CONFIGS = observation.request("/configs")
 
 
 def placeholder(image: Api) -> str:
-    """Return what stands for the digest of {name, tag} until the manager has looked it up."""
+    """Return a made-up digest for an image. The manager replaces it with the real one."""
     return "sha256:" + hashlib.sha256(f"{image['name']}:{image['tag']}".encode()).hexdigest()
 
 
