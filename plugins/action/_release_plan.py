@@ -75,7 +75,7 @@ class ActionModule(StackAction):
 
     _observed: Observation | None = None  # the newest one
     _pending: Sequence[Mapping[str, Any]] = ()  # built images that the registry lacks
-    _writes: Sequence[Mapping[str, Any]] | None = None  # the manager's scan after the build
+    _scan: Mapping[str, Any] | None = None  # the manager's facts from its scan after the build
     _routes_before: Sequence[Mapping[str, Any]] = ()
 
     def work(self) -> dict[str, Any]:
@@ -233,8 +233,8 @@ class ActionModule(StackAction):
         stack, data = request.config.name, ContainerData(self, self.variables)
         data.use_rules(stack, request.config.lint_rules)
         moves = database_move.due(stack, compared.compose, request.state.running)
-        if self._writes is not None:
-            data.use_scan(printing.machine(self, self.variables), self._writes)
+        if self._scan is not None:
+            data.use_scan(printing.machine(self, self.variables), self._scan)
         tasks = data.replaced_by(stack, compared, manager, [move.service for move in moves])
         if request.config.recorded:
             return data.protect(tasks, Mode.SAVE)
@@ -260,7 +260,7 @@ class ActionModule(StackAction):
         }
 
     def _read_observation(self, result: Mapping[str, Any], key: str) -> Observation:
-        self._writes = result.get("writes", self._writes)
+        self._scan = result.get("scan", self._scan)
         self._routes_before = result.get("routes") or self._routes_before
         self._observed = Observation(**envelope.unseal(result["sealed"], key))
         return self._observed

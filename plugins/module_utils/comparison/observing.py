@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from dataclasses import asdict
 from typing import Any
 
@@ -35,7 +34,9 @@ def observe(module: AnsibleModule, call: dict[str, Any]) -> dict[str, Any]:
 
 
 def _rescan(engine: Engine, stack: str) -> dict[str, Any]:
-    """Find what this node's tasks have written by the end of the build; else preflight's holds."""
-    with suppress(ScanError):
-        return {"writes": list(map(asdict, Scanner.of(engine).tasks(SCAN_SECONDS, [stack])))}
-    return {}
+    """Return the facts about what this node's tasks have written by the end of the build."""
+    try:
+        tasks = Scanner.of(engine).tasks(SCAN_SECONDS, [stack])
+    except ScanError as error:
+        return {"scan": {"scan_failure": str(error)}}
+    return {"scan": {"container_writes": list(map(asdict, tasks)), "scan_failure": None}}

@@ -57,11 +57,9 @@ class ContainerData:
         self.tasks = checks.scanned(self.facts)
         self._wishes: dict[str, Mapping[str, Any]] = {}
 
-    def use_scan(self, node: str, writes: Sequence[Mapping[str, Any]]) -> None:
-        """Take a later scan of one stack on a node in place of preflight's."""
-        earlier = self.facts.get(node, {})
-        facts = {**earlier, checks.FACT: writes, checks.FAILURE_FACT: None}
-        self.facts[node] = facts
+    def use_scan(self, node: str, scan: Mapping[str, Any]) -> None:
+        """Take the facts of a later scan of one stack on a node, or its failure."""
+        self.facts[node] = {**self.facts.get(node, {}), **scan}
         self.tasks = checks.scanned(self.facts)
 
     def replaced_by(

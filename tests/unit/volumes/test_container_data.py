@@ -14,6 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.action._container_data impor
     ActionModule,
     is_selected,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import observing
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import (
     container_data as checks,
 )
@@ -26,6 +27,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.contain
     DISPOSABLE,
     TaskWrites,
     Written,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.container_writes import (
+    ScanError,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import printing
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight import (
@@ -284,8 +288,20 @@ def test_a_task_without_a_finished_scan_is_not_clean(run, known, is_rejected):
 
 def test_the_scan_after_the_build_replaces_that_of_preflight(run):
     data = run.data(unscanned(WORKER))
-    data.use_scan("w1", facts()["w1"]["container_writes"])
+    data.use_scan("w1", {"container_writes": facts()["w1"]["container_writes"]})
     assert data.protect(data.replaced_by("shop", comparison(), run))["failed"]
+
+
+def test_a_failed_scan_after_the_build_rejects_the_release(run, monkeypatch):
+    def fail(_engine):
+        raise ScanError("the engine does not respond")
+
+    monkeypatch.setattr(observing.Scanner, "of", fail)
+    data = run.data(unscanned(WORKER))
+    data.use_scan("w1", observing._rescan(None, "shop")["scan"])
+    result = data.protect(data.replaced_by("shop", comparison(), run))
+    assert result["failed"]
+    assert "the engine does not respond" in str(result)
 
 
 OVERRIDE = "services:\n  web:\n    image: web\n"
