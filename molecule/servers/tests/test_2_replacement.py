@@ -159,3 +159,30 @@ def test_a_rollback_finds_its_images_in_the_new_registry(shop):
     shop.succeed("rollback")
     assert shop.page() != page
     assert shop.upload() in shop.uploads()
+
+
+def test_removing_the_dead_server_moves_its_data_to_a_remaining_one(shop):
+    victim = node_of("shop_files")
+    witness = postgres.others(victim)[0]
+    shop.store()
+    backed_up = shop.uploads()
+    shop.succeed("volume", "backup")
+    cluster().lab("off", victim.name)
+    state = f"docker node inspect --format '{{{{.Status.State}}}}' {victim.name}"
+    until(lambda: witness.run(state).strip() == "down", 180, "the node's failure")
+
+    run = shop.succeed("node", "remove", victim.name, "--dead", "--yes")
+
+    note(SUITE, "removal", seconds=run.seconds)
+    assert len(node_ids(witness)) == 2
+    shop.assert_intact(witness, 120)
+    assert backed_up <= shop.uploads(witness)
+    assert "shop_uploads is back as of" in run.output
+    wipe(victim)
+    # A replacement does the work of these two commands, and is measured against them.
+    added = shop.succeed("apply")
+    restored = shop.succeed("volume", "restore", "uploads", "--again")
+    note(SUITE, "adding and restoring", adding=added.seconds, restoring=restored.seconds)
+    assert len(node_ids(witness)) == 3
+    postgres.wait_for_members()
+    assert backed_up <= shop.uploads(victim)
