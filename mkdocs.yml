@@ -29,6 +29,7 @@ nav:
       - daily-work.md
       - multiple-stacks.md
       - backups.md
+      - using-backups.md
       - three-servers.md
       - troubleshooting.md
   - Learning:

@@ -10,6 +10,7 @@ action_groups:
     - _database_handover
     - _database_moved
     - _database_reopen
+    - _database_upgrade
     - _engine_start
     - _engine_unit
     - _host_info
@@ -28,6 +29,7 @@ action_groups:
     - _registry_login_info
     - _registry_prune
     - _registry_refill
+    - _rehearsal_return
     - _release_act
     - _release_begin
     - _release_clean_up
@@ -62,6 +64,7 @@ action_groups:
     - _task_cause_info
     - _volume_backup_info
     - _volume_copy
+    - _volume_file
     - _volume_import
     - _volume_keep
     - _volume_move_plan
@@ -174,3 +177,9 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _volume_move_plan:
       action_plugin: monsterstack.swarm._print_failure
+    _volume_file:
+      action_plugin: monsterstack.swarm._print_failure
+    _database_upgrade:
+      action_plugin: monsterstack.swarm._volume_restore
+    _rehearsal_return:
+      action_plugin: monsterstack.swarm._service_spread

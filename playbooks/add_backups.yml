@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/add_backups.yml -e repository=s3:https://HOST/BUCKET [-e sftp_key=FILE]: sets up nightly
+# ansible-playbook playbooks/add_backups.yml -e repository=s3:https://HOST/BUCKET [-e sftp_key=FILE]: sets up hourly
 # backups, stores what a recovery needs in the vault, and tests the first backup. If it is interrupted, run it again.
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml

@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/recover.yml [-e rehearsal=true]: brings a project back on empty servers, from git and the
-# nightly backups. Up to three runs of site.yml do the work: the cluster, PostgreSQL with the edge, and the other stacks.
+# scheduled backups. Up to three runs of site.yml do the work: the cluster, PostgreSQL with the edge, and the other stacks.
 # A release restores its own volumes: see recover.yml of the role stack. If it is interrupted, run it again.
 - name: Read the command line
   ansible.builtin.import_playbook: options.yml

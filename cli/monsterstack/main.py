@@ -56,6 +56,10 @@ class Commands(click.Group):
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
         name, *rest = args
+        # An option such as `deploy --rehearse` selects another playbook.
+        for word in (word for word in rest if word.startswith("--")):
+            if build := self._builders.get(f"{name} {word}"):
+                return f"{name} {word}", build(), [other for other in rest if other != word]
         command = self.get_command(ctx, name)
         if command is None and not ctx.resilient_parsing:
             meant = closest(name, [*self.list_commands(ctx), *self._builders, *self._aliases])
@@ -79,7 +83,8 @@ class Commands(click.Group):
 
 def show_help(command: tuple[str, ...]) -> None:
     """Lists the commands, or explains one."""
-    application().main([*(word for word in command if not word.startswith("-")), "--help"], PROGRAM)
+    words = [word for word in command if word[:1] != "-" or f"{command[0]} {word}" in usages()]
+    application().main([*words, "--help"], PROGRAM)
 
 
 def completion(shell: str) -> None:
@@ -98,7 +103,11 @@ def completion(shell: str) -> None:
 def _plain_command(
     name: str, function: Callable[..., None], argument: click.Argument
 ) -> click.Command:
-    return DocumentedCommand(name, description_of(function), [argument], {}, callback=function)
+    settings: dict[str, Any] = {
+        "callback": function,
+        "context_settings": {"ignore_unknown_options": name == "help"},
+    }
+    return DocumentedCommand(name, description_of(function), [argument], {}, **settings)
 
 
 def _print_version(ctx: click.Context, _param: click.Parameter, wanted: bool) -> None:

@@ -97,8 +97,8 @@ def _arguments(command: Subcommand) -> list[click.Argument]:
 
 def _argument(command: Subcommand, name: str) -> click.Argument:
     word = command.variables[name]
-    many = is_list(word) or word.kind == "phrase"
-    metavar = f"{'-- ' if word.kind == 'phrase' else ''}{name.upper()}{'...' if many else ''}"
+    many = is_list(word) or word.multiline
+    metavar = f"{'-- ' if word.multiline else ''}{name.upper()}{'...' if many else ''}"
     return click.Argument(
         [f"{name}_argument"],
         required=False,  # its option may give the value instead

@@ -5,7 +5,11 @@
     scheduled_jobs_logins: "{{ __registries_tried + ([__own_login] if __run.managed_registry else [])
       if inventory_hostname in __managers else [] }}"
     scheduled_jobs_repair_endpoints: "{{ hostvars[__managers[0]].swarm_repair_endpoints | default(true) | bool }}"
-    __has_timer: "{{ inventory_hostname in __managers or scheduled_jobs_repair_endpoints }}"
+    # A pipeline's deploy may have other receivers, so only site.yml sets those of the nodes.
+    scheduled_jobs_receivers: "{{ lookup('monsterstack.swarm._release_plays', 'receivers') if release_judges_first | default(false) else none }}"
+    __is_watched: "{{ '/usr/local/lib/swarm-jobs/receivers.json' in preflight_host.files if scheduled_jobs_receivers is none
+      else scheduled_jobs_receivers is truthy }}"
+    __has_timer: "{{ inventory_hostname in __managers or scheduled_jobs_repair_endpoints or __is_watched }}"
     __own_login:
       address: "{{ __run.registry }}"
       username: "{{ registry_user | default('swarm') }}"

@@ -1,5 +1,5 @@
 ---
-# For volume_restore.yml and volume_import.yml. __own is this host's part of __plan, and __unpacked has its tar files.
+# For volume_restore.yml, volume_import.yml and volume_load.yml. __own is this host's part of __plan, and __unpacked has its tar files.
 - name: Protect the data outside volumes
   monsterstack.swarm._container_data:
     services: "{{ __plan.stop }}"

@@ -10,6 +10,7 @@
   run_once: true
   when: __plan.start | length > 0
 
+# In a rehearsal, the services may need the migration that follows.
 - name: Wait until the services are healthy
   monsterstack.swarm.stack_verdict:
     stack: "{{ __stack }}"
@@ -22,7 +23,7 @@
   vars:
     __own_started: "{{ hostvars[preflight_plan.primary].preflight_host.stacks[__stack].services | default([])
       | map('regex_replace', '^', __stack ~ '_') | select('in', __started.services) | map('regex_replace', '^' ~ __stack ~ '_', '') | list }}"
-  when: __started is changed and __own_started | length > 0
+  when: __started is changed and __own_started | length > 0 and not stack_repeats_jobs | default(false)
 
 - name: Print the state of the services
   monsterstack.swarm.say:

@@ -20,6 +20,8 @@
 playbooks:
   site.yml: sets up the servers, and releases all stacks
   rolling_update.yml: builds and releases a new version of a stack
+  rehearse.yml: tries a release in staging, on production's data
+  upgrade_database.yml: copies a PostgreSQL service into a new major version
   rollback.yml: rolls back to an earlier release
   releases.yml: lists the recorded releases
   scale.yml: sets the number of replicas per service (-e frontend=6)
@@ -47,13 +49,15 @@ playbooks:
   jobs.yml: lists the scheduled jobs, shows their logs, or runs one
   doctor.yml: diagnoses the cluster, and suggests remedies
   audit.yml: checks the nodes against the CIS Docker Benchmark
-  volume_backup.yml: runs the nightly backup now, or lists or tests it
+  volume_backup.yml: runs the scheduled backup now, or lists or tests it
   volume_restore.yml: restores lost or damaged data in a running cluster
+  volume_restore_file.yml: restores one file while the services run
+  volume_load.yml: replaces a staging instance's data with production's
   postgres.yml: manages the bundled PostgreSQL's databases and backups
   move_database.yml: moves a PostgreSQL service into the bundled PostgreSQL
   registry_prune.yml: removes unused images from the cluster's registry
   backup.yml: saves a one-off cluster archive on the controller
-  recover.yml: rebuilds lost servers from git and the nightly backups
+  recover.yml: rebuilds lost servers from git and the scheduled backups
   restore.yml: rebuilds lost servers from a cluster archive
   recover_quorum.yml: rebuilds the quorum from one surviving manager
   rotate_ca.yml: replaces the swarm's own CA
@@ -61,7 +65,7 @@ playbooks:
   init.yml: creates a project for your Compose file, or an example
   add.yml: adds another Compose application to the cluster
   add_staging.yml: adds a staging instance of a stack
-  add_backups.yml: sets up nightly backups of the volumes; start here
+  add_backups.yml: sets up hourly backups of the volumes; start here
   help.yml: lists the playbooks and their extra variables
 
 # Every command by task, in the order of `monsterstack --help`, help.yml and docs/playbooks.md.
@@ -93,7 +97,15 @@ command_groups:
     deploy:
       examples: [deploy --dry-run, deploy, deploy --tag 2.0, deploy --pull --services db]
       details: Edited sources are built. Images such as postgres:17 change only with --pull. A failed release is
-        rolled back.
+        rolled back. See also 'deploy --rehearse' and 'deploy --upgrade-database'.
+    deploy --rehearse:
+      examples: [deploy --rehearse --stack shop-staging]
+      details: It loads production's data into staging, releases your files there, and times the migration. It then
+        requests the routes with the images that production runs. Production is only read.
+    deploy --upgrade-database:
+      examples: [deploy --upgrade-database db]
+      details: Write the new version into the Compose file first. The stack stops while its data is copied and compared.
+        The old data stays in a volume of its own.
     rollback:
       examples: [rollback, rollback 12]
       details: It changes neither your files nor your data. 'releases' lists the numbers.
@@ -144,8 +156,13 @@ command_groups:
         cluster archive.
     volume backup:
       examples: [volume backup, volume backup list, volume backup drill]
-      details: Set the nightly backups up with 'add-backups' first. Use this command before a risky change. To save the
+      details: Set the scheduled backups up with 'add-backups' first. Use this command before a risky change. To save the
         swarm's own state and the registry too, use 'backup'.
+    volume files: {examples: [volume files, volume files /app/media --snapshot 2026-11-24]}
+    volume download: {examples: [volume download /app/media/logo.png, "volume download db --snapshot 2026-11-24T09:00"]}
+    volume load:
+      examples: [volume load --stack shop-staging, volume load --stack shop-staging --snapshot now]
+      details: Staging keeps its own passwords. The copy is not anonymised.
     backup:
       examples: [backup, backup --only volumes]
       details: The encrypted archive has the swarm's state, the registry, the credentials and the volumes that
@@ -174,9 +191,12 @@ command_groups:
   Recovery:
     volume restore:
       examples: [volume restore uploads, volume restore --stack shop --snapshot 2026-11-24]
-      details: Use it while the cluster works. It restores one volume, or all data of a stack, from the nightly backups
-        or from an archive, and sets the present data aside. If the servers are lost, use 'recover' for the nightly
+      details: Use it while the cluster works. It restores one volume, or all data of a stack, from the scheduled backups
+        or from an archive, and sets the present data aside. If the servers are lost, use 'recover' for the scheduled
         backups, or 'restore' for an archive.
+    volume restore-file:
+      examples: [volume restore-file /app/media/logo.png]
+      details: It takes the last snapshot that has the file. A present file is kept in a volume of its own.
     recover:
       examples: [recover, recover --rehearsal]
       details: Use it on empty servers if you have set up 'add-backups'. For an archive that 'backup' wrote, use
@@ -184,7 +204,7 @@ command_groups:
     restore:
       examples: [restore backups/shop-20261124T120000Z.cluster]
       details: Use it on empty servers, with the host names of the lost ones, if you have an archive that 'backup' wrote.
-        For the nightly backups, use 'recover'. If the cluster still works, use 'volume restore'.
+        For the scheduled backups, use 'recover'. If the cluster still works, use 'volume restore'.
     recover-quorum: {examples: [recover-quorum m2]}
 
 # Playbooks that are about no stack, or about all of the inventory's list. Where that list has several, any other
@@ -302,6 +322,18 @@ commands:
     optional: [volume]
     asks: true
     stops: the services that use the data stop while it is replaced, and for a database the whole stack
+  volume_restore_file.yml: {name: volume restore-file, required: [path]}
+  volume_load.yml:
+    name: volume load
+    optional: [volume]
+    asks: true
+    explains: {stack: the instance that gets the data}
+  rehearse.yml: {name: deploy --rehearse, asks: true, explains: {stack: the instance that gets production's data and the release}}
+  upgrade_database.yml:
+    name: deploy --upgrade-database
+    required: [service]
+    asks: true
+    stops: the whole stack stops while the database is copied
   postgres.yml:
     optional: [do, on_database]
     explains: {do: "list (the default), backup, drill, restore, restore_all, load, drop, switchover or resync"}
@@ -348,7 +380,8 @@ words:
        maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml, probe.yml,
        rebalance.yml, releases.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml,
        scale.yml, site.yml, start.yml, stats.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml,
-       volume_import.yml, move_database.yml, volume_keep.yml, recover.yml]
+       volume_import.yml, move_database.yml, volume_keep.yml, recover.yml,
+       rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml]
   stacks_dir:
     kind: path
     help: the folder with your stacks
@@ -357,7 +390,8 @@ words:
       [add_backups.yml, adopt.yml, backup.yml, doctor.yml, export_credentials.yml, lint.yml, maintenance.yml, maintenance_page.yml,
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
-       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml, recover.yml]
+       start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml, recover.yml,
+       rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml]
   credentials_dir:
     kind: path
     help: the folder for passwords and keys; by default credentials/ beside the inventory
@@ -367,7 +401,8 @@ words:
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, recover_quorum.yml,
        registry_prune.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
-       volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml, recover.yml]
+       volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml, recover.yml,
+       rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml]
   tag:
     kind: text
     help: the version to release; by default the running one
@@ -419,8 +454,12 @@ words:
       restart.yml: the service to restart; by default all, one at a time
       scale.yml: the service to scale
       stats.yml: the service to measure; by default all
+      upgrade_database.yml: the PostgreSQL service, such as db
       volume_keep.yml: the service; by default all that have data outside their volumes
-    playbooks: [add.yml, exec.yml, init.yml, logs.yml, restart.yml, scale.yml, stats.yml, volume_keep.yml]
+      volume_restore_file.yml: the service, if several have their own data at the path
+    playbooks:
+      [add.yml, exec.yml, init.yml, logs.yml, restart.yml, scale.yml, stats.yml, upgrade_database.yml, volume_keep.yml,
+       volume_restore_file.yml]
   replicas:
     kind: whole
     least: 1
@@ -528,7 +567,7 @@ words:
        node_replace.yml, postgres.yml, rebalance.yml, recover_quorum.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
        start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml,
-       volume_keep.yml]
+       volume_keep.yml, rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml]
   recreate:
     kind: names
     asks: true
@@ -639,12 +678,15 @@ words:
   volume:
     kind: text
     help: the volume, by its name in the stack file
-    help_in: {volume_restore.yml: "the volume's name in the stack file, or a host folder's path; by default all data of the stack"}
-    playbooks: [volume_move.yml, volume_restore.yml, volume_import.yml]
+    help_in:
+      volume_load.yml: the volume's name in the stack file; by default all data of the stack
+      volume_restore.yml: the volume's name in the stack file, or a host folder's path; by default all data of the stack
+    playbooks: [volume_move.yml, volume_restore.yml, volume_import.yml, volume_load.yml]
   path:
     kind: phrase
     help: a file or folder in the container to keep, besides the data that the check finds
-    playbooks: [volume_keep.yml]
+    help_in: {volume_restore_file.yml: the file's path in the container}
+    playbooks: [volume_keep.yml, volume_restore_file.yml]
     scoped: true
   task:
     kind: text
@@ -769,22 +811,25 @@ words:
     kind: path
     several: true
     help: the archives to restore, separated by commas
-    help_in: {volume_restore.yml: cluster archives to take the data from instead of the nightly backups}
+    help_in: {volume_restore.yml: cluster archives to take the data from instead of the scheduled backups}
     playbooks: [restore.yml, volume_restore.yml]
   snapshot:
     kind: text
     default: latest
     help: the ID of the snapshot to restore, or a time in UTC for the last ones before it
-    playbooks: [volume_restore.yml, recover.yml, node_remove.yml, node_replace.yml]
+    help_in:
+      rehearse.yml: &copied a time in UTC for the last snapshots before it, or `now` to back production up first
+      volume_load.yml: *copied
+    playbooks: [volume_restore.yml, volume_restore_file.yml, volume_load.yml, rehearse.yml, recover.yml, node_remove.yml, node_replace.yml]
   from_cluster:
     kind: text
     help: the cluster whose snapshots are restored, as the list of snapshots names it
-    playbooks: [volume_restore.yml, recover.yml, node_remove.yml, node_replace.yml]
+    playbooks: [volume_restore.yml, volume_restore_file.yml, volume_load.yml, rehearse.yml, recover.yml, node_remove.yml, node_replace.yml]
   again:
     kind: bool
     default: false
     help: fills a volume even if its last restore or import had the same source
-    playbooks: [volume_restore.yml, volume_import.yml]
+    playbooks: [volume_restore.yml, volume_import.yml, volume_load.yml]
   only:
     kind: text
     one_of: [volumes]
@@ -864,7 +909,8 @@ words:
       [add_backups.yml, adopt.yml, backup.yml, maintenance.yml, maintenance_page.yml, node_remove.yml, node_replace.yml,
        rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
-       registry_prune.yml, volume_restore.yml, volume_import.yml, recover.yml]
+       registry_prune.yml, volume_restore.yml, volume_import.yml, recover.yml, rehearse.yml, upgrade_database.yml,
+       volume_load.yml]
   release_lock:
     kind: name
     asks: true

@@ -175,7 +175,8 @@ class ActionModule(ControllerAction):
             given, _later = self._of_manager(task_vars, backups.VARIABLES)
             wrong = backups.check_backup(given, writing="backup.yml" in (run or ()))
             findings += named("inventory-variables", wrong)
-        about = Asked(typed, stack, nodes, groups, unknown, playbooks)
+        instances = {one.name: one.folder for one in entries if one.name != one.folder}
+        about = Asked(typed, stack, nodes, groups, unknown, playbooks, instances)
         if said := rejections("command-line", [*findings, *refusals(operation, about)]):
             return printing.refuse(self, said)
         return {"changed": False, "typed": sorted(typed)}

@@ -9,6 +9,7 @@ import time
 from dataclasses import asdict, replace
 from typing import Any
 
+from ..module_utils.backup.report import DECLINED
 from ..module_utils.diagnostics import doctor, newer_images, status
 from ..module_utils.diagnostics.doctor_case import Case, Joined
 from ..module_utils.diagnostics.status_names import states_by_hostname
@@ -93,6 +94,7 @@ class ActionModule(ControllerAction):
             preflight=[Finding.from_json(data) for data in args["preflight"]],
             stacks=listed_names(task_vars, self._templar),
             wants_encryption=flag(hostvars[hosts[0].name], "swarm_encryption", True),
+            declines_backups=flag(hostvars[hosts[0].name], DECLINED),
         )
         database = postgres.best_report(found["postgres"].values())
         services, states = case.status.get("services", ()), states_by_hostname(case.status)

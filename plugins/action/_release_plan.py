@@ -390,7 +390,7 @@ def _plan_from_facts(
     request: ReleaseRequest, text: str, standing: Mapping[str, Any] | None
 ) -> dict[str, Any] | None:
     """Return the task's result if host_info has already compared this stack file, else None."""
-    if not standing or request.config.recreate:
+    if not standing or request.config.recreate or request.config.repeats_jobs:
         return None
     config, comparison = request.config, decode(Comparison, standing)
     digest = given_sha256(text, config.before, config.volumes, config.schedule)

@@ -21,7 +21,8 @@ class ActionModule(printing.Speaking):
     ) -> dict[str, Any]:
         args = self._task.args
         is_staging = self._task.action.endswith("_volume_restore") and args.get("state") == "staged"
-        if is_staging and any(volume.get("file") for volume in args["volumes"]):
+        keys = ("file", "is_copy", "upgrade")
+        if is_staging and any(volume.get(key) for volume in args["volumes"] for key in keys):
             args["program"] = zipped_program()
         with progress.following(self, task_vars, f"{printing.machine(self, task_vars or {})}: "):
             return super().run(tmp, task_vars)

@@ -133,6 +133,7 @@ WRITTEN_BY_ROLES = (
     "/usr/local/lib/swarm-jobs/installed",
     "/usr/local/lib/swarm-jobs/logins.json",
     "/usr/local/lib/swarm-jobs/repair-endpoints",
+    "/usr/local/lib/swarm-jobs/receivers.json",
     host.SYSCTL_FILE,
     host.UNCHECKED_FILE,
     *ports_service.WRITTEN,

@@ -19,12 +19,16 @@ options:
       - V(schedule) starts the timers of O(jobs) and stops the others.
       - V(stop) stops all timers and jobs.
       - V(run) runs O(jobs) now, as their timers do, and waits for them.
+      - V(stack) backs up the volumes of O(stack).
       - V(prove) runs a backup and a drill, unless the last of each has succeeded.
       - V(preflight) lists the data that no backup takes. The node notes which host folders services
         write to, so that it still backs them up when the services are stopped.
     type: str
-    choices: [install, schedule, stop, run, prove, preflight]
+    choices: [install, schedule, stop, run, stack, prove, preflight]
     required: true
+  stack:
+    description: The stack.
+    type: str
   config:
     description: The configuration, as JSON.
     type: str
@@ -141,16 +145,25 @@ def run_job(job: str, dry: bool) -> list[str]:
     return list(status.get("lines") or [])
 
 
+def back_up_stack(stack: str, dry: bool) -> dict[str, Any]:
+    if not dry:
+        progress.event(f"backing up {stack}")
+        node_program.program("stack", stack)
+    return {"changed": True}
+
+
 def prove(dry: bool) -> dict[str, Any]:
     """Run a backup and a drill, unless the last of each has succeeded."""
     jobs = ("backup", "drill")
     if all(
         one.get("succeeded") and not one.get("errors") for one in map(node_program.status, jobs)
     ):
-        return {"changed": False, "report": ["the last backup and the last drill have succeeded"]}
+        report = ["the last backup and the last drill have succeeded"]
+        return {"changed": False, "report": [*report, node_program.loss()]}
     if dry:
         return {"changed": True, "report": ["a backup and a drill would run"]}
-    return {"changed": True, "report": [line for job in jobs for line in run_job(job, dry)]}
+    report = [line for job in jobs for line in run_job(job, dry)]
+    return {"changed": True, "report": [*report, node_program.loss()]}
 
 
 def preflight(patterns: dict[str, list[str]], dry: bool) -> list[dict[str, str]] | None:
@@ -185,6 +198,8 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         return {"changed": schedule(params["jobs"], dry)}
     if params["command"] == "stop":
         return {"changed": stop(dry)}
+    if params["command"] == "stack":
+        return back_up_stack(params["stack"], dry)
     if params["command"] == "prove":
         return prove(dry)
     if params["command"] == "preflight":
@@ -201,9 +216,10 @@ def main() -> None:
         argument_spec={
             "command": {
                 "type": "str",
-                "choices": ["install", "schedule", "stop", "run", "prove", "preflight"],
+                "choices": ["install", "schedule", "stop", "run", "stack", "prove", "preflight"],
                 "required": True,
             },
+            "stack": {"type": "str"},
             "config": {"type": "str", "no_log": True},
             "create": {"type": "bool", "default": False},
             "take_over": {"type": "bool", "default": False},

@@ -47,6 +47,13 @@ options:
       imported:
         description: The volume or path that an import copies. Without C(file) it is on this node.
         type: str
+      is_copy:
+        description: The snapshot is another stack's. An earlier volume C(aside) is deleted.
+        type: bool
+        default: false
+      upgrade:
+        description: The data is the running PostgreSQL's, for this C(image), C(target) and C(data).
+        type: dict
       aside:
         description: The new volume that gets the present data.
         type: str
@@ -62,7 +69,7 @@ options:
     type: path
     default: /var/lib/monsterstack-swarm-archive
   program:
-    description: Set by the action plugin, to load the dumps of an archive.
+    description: Set by the action plugin, to load dumps where the node may lack the program.
     type: str
     default: ""
   refresh:
@@ -245,9 +252,7 @@ def stage(engine: Engine, wanted: Api, tar_folder: Path, program: str = "") -> N
         archive_dumps.unpack(program, name, file, fetched)
         fetched.rename(root)
     else:
-        Path(node_program.program("fetch", wanted["source"], str(fetched)).rstrip("\n")).rename(
-            root
-        )
+        Path(fetch(engine, wanted, fetched, program).rstrip("\n")).rename(root)
     command("sync", "-f", str(root))
     if path:
         check_target(root, path)
@@ -256,6 +261,20 @@ def stage(engine: Engine, wanted: Api, tar_folder: Path, program: str = "") -> N
     if not is_plain(volume):
         with opened(volume) as folder:
             check_target(root, host_path(str(folder), scratch) if bound_folder(volume) else folder)
+
+
+def fetch(engine: Engine, wanted: Api, folder: Path, program: str) -> str:
+    """Let the backup program write the new data below `folder`, and return its output."""
+    name, source = wanted["name"], wanted["source"]
+    if upgrade := wanted.get("upgrade"):
+        with opened(engine.get(f"/volumes/{name}")) as present:
+            arguments = name, str(present), str(folder), json.dumps(upgrade)
+            return archive_dumps.run_zipped(program, "upgrade", *arguments)
+    if not wanted.get("is_copy"):
+        return node_program.program("fetch", source, str(folder))
+    if engine.find(f"/volumes/{wanted['aside']}"):
+        engine.delete(f"/volumes/{wanted['aside']}")
+    return archive_dumps.run_zipped(program, "fetch", source, str(folder), name)
 
 
 def check_target(root: Path, target: Path) -> None:
@@ -406,7 +425,9 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         try:
             if state == "staged":
                 what = wanted["imported"] or f"the backup of {wanted['name']}"
-                progress.event(f"fetching {what}")
+                progress.event(
+                    f"copying {wanted['name']}" if wanted.get("upgrade") else f"fetching {what}"
+                )
                 stage(engine, wanted, folder, module.params["program"])
             elif state == "replaced":
                 progress.event(f"moving the new data into {wanted['name']}")
@@ -420,7 +441,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
                     (folder / f"{wanted['name']}.tar").unlink(missing_ok=True)
         except (ArchiveError, BackupError, EngineError, OSError, tarfile.TarError) as error:
             after = {
-                "staged": " No service was stopped, and no data was changed.",
+                "staged": " No data was changed.",
                 "replaced": " Its services are stopped until you run this again. Data that was "
                 f"moved is in the volume {wanted['aside']}.",
             }
@@ -454,6 +475,8 @@ def main() -> None:
                     "source": {"type": "str", "required": True},
                     "file": {"type": "str", "default": ""},
                     "imported": {"type": "str"},
+                    "is_copy": {"type": "bool", "default": False},
+                    "upgrade": {"type": "dict"},
                     "aside": {"type": "str", "required": True},
                     "create": {"type": "dict"},
                     "restored": {"type": "float"},

@@ -90,6 +90,16 @@ class Shop(growth.Repository):
         return set(json.loads(self.browser(node).request("/files")))
 
 
+class Ledger(Shop):
+    """A second project with its own PostgreSQL and a migration. A write is a row and a file."""
+
+    stack, sources = "ledger", PROJECT / "molecule/servers/ledger"
+
+    def new_values(self):
+        own = {"POSTGRES_PASSWORD": uuid.uuid4().hex, "REGISTRY": growth.mirror()}
+        return {**super().new_values(), **own}
+
+
 def is_new():
     """Return whether no machine is in a swarm. A project of an earlier run is then of no use."""
     states = (node.docker("info --format json")["Swarm"] for node in cluster().nodes)

@@ -14,7 +14,8 @@ from pathlib import Path
 
 import pymongo
 
-from tests.machines.s3 import PROJECT, free_ports
+from tests.conda import installed
+from tests.machines.s3 import free_ports
 from tests.volume_backup.node import Node
 
 # The servers do not run as root.
@@ -23,6 +24,7 @@ CONDA = {
     "mongod": "mongodb=8.0 mongo-tools",
     "sqlite": "sqlite=3.53",
     "postgres": "postgresql=17",
+    "postgres:18": "postgresql=18",
     "mysqld": "mysql-server=9 mysql-client=9",
     "mysqld:8.4": "mysql-server=8.4 mysql-client=8.4",
 }
@@ -60,10 +62,7 @@ SCRIPTS = {"postgres": POSTGRES, "mongod": MONGODB}
 @cache
 def programs(image):
     """Return the folder with a server's programs."""
-    if image not in CONDA:
-        return Path("/usr/sbin")
-    script = f'source bin/lib.sh && ensure_conda {CONDA[image]} && echo "${{PATH##*:}}"'
-    return Path(subprocess.check_output(["bash", "-c", script], cwd=PROJECT, text=True).strip())
+    return installed(CONDA[image]) if image in CONDA else Path("/usr/sbin")
 
 
 class Container:
@@ -155,7 +154,7 @@ class DatabaseNode(Node):
         self.running, self.damage = {}, lambda output: output
         self.is_public = self.has_image = True
         self.data = self.volume("shop_db")
-        self.container("shop_db", Destination=self.target, RW=True)
+        self.container("shop_db", Destination=self.target, RW=True, Source=str(self.data))
         self.listed = self.containers[0]
         self.install()
         self.database = self.serve("shop_db", self.data)
@@ -204,7 +203,8 @@ class DatabaseNode(Node):
                 return frame(2, (self.running[name].home / "log").read_bytes())
             case "POST", ["containers", "create"]:
                 mounts = dict(one.split(":")[1::-1] for one in body["HostConfig"]["Binds"])
-                made = Container(self.root, self.image, body["Cmd"], pairs(body["Env"]), mounts)
+                image = body["Image"] if body["Image"] in CONDA else self.image
+                made = Container(self.root, image, body["Cmd"], pairs(body["Env"]), mounts)
                 self.loaders.append(body)
                 self.running[path.partition("=")[2]] = made
             case "POST", ["containers", name, "stop"]:

@@ -5,17 +5,18 @@ Each command imports its own module when it runs, so that the others start faste
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 import sys
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from .. import access
-from ..collection import all_variables, subcommands
+from ..collection import Invocation, all_variables, reworded, subcommands
 from ..completion import complete_name
 from ..help_page import ANSIBLE_OPTIONS, DocumentedCommand, description_of
 from ..playbook_command import PlaybookCommand, project_with_inventory
@@ -23,6 +24,7 @@ from ..request import Request, validate
 
 if TYPE_CHECKING:
     from .cluster import Cluster
+    from .snapshots import Backups
 
 
 def _cluster(params: Mapping[str, Any]) -> Cluster:
@@ -50,6 +52,16 @@ def _node_option() -> click.Option:
     text = "the node whose task to use; by default any"
     complete = partial(complete_name, "node")
     return click.Option(["--node"], metavar="NAME", help=text, shell_complete=complete)
+
+
+def _stack_option() -> click.Option:
+    return click.Option(
+        ["-s", "--stack"],
+        multiple=True,
+        metavar="NAME",
+        help="the stack to work on, if the inventory has several",
+        shell_complete=partial(complete_name, "stack"),
+    )
 
 
 class Exec(PlaybookCommand):
@@ -109,20 +121,13 @@ class LiveCommand(DocumentedCommand):
         service = click.Argument(
             ["service"], required=needs_service, shell_complete=partial(complete_name, "service")
         )
-        stack = click.Option(
-            ["-s", "--stack"],
-            multiple=True,
-            metavar="NAME",
-            help="the stack to work on, if the inventory has several",
-            shell_complete=partial(complete_name, "stack"),
-        )
         arguments = [param for param in params if isinstance(param, click.Argument)]
         options = [param for param in params if isinstance(param, click.Option)]
         super().__init__(
             function.__name__,
             description_of(function),
             [service, *arguments],
-            {"Options": [*options, stack], ANSIBLE_OPTIONS: access.options()},
+            {"Options": [*options, _stack_option()], ANSIBLE_OPTIONS: access.options()},
             callback=function,
         )
 
@@ -193,6 +198,67 @@ def top(**params: Any) -> None:
     display(Usage(_cluster(params), params["service"] or "").read, params["json"], params["watch"])
 
 
+class SnapshotCommand(DocumentedCommand):
+    """A command that reads the backups. Its function's docstring is the help."""
+
+    def __init__(self, function: Callable[..., None], argument: click.Argument) -> None:
+        texts = {
+            "--snapshot": ("TEXT", "a snapshot's ID, or a time in UTC; by default the newest"),
+            "--from-cluster": ("TEXT", all_variables()["from_cluster"].help),
+            "--service": ("NAME", "the service, if several have their own data at the path"),
+        }
+        options = [
+            click.Option([name], default="", metavar=metavar, help=text)
+            for name, (metavar, text) in texts.items()
+        ]
+        super().__init__(
+            f"volume {function.__name__}",
+            description_of(function),
+            [argument],
+            {"Options": [*options, _stack_option()], ANSIBLE_OPTIONS: access.options()},
+            callback=function,
+        )
+
+
+@contextlib.contextmanager
+def _backups(params: Mapping[str, Any]) -> Iterator[Backups]:
+    from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import parts
+
+    from .snapshots import Backups
+    from .terminal import printable
+
+    choice = {name: params[name] for name in ("snapshot", "from_cluster")}
+    try:
+        parts.check_snapshot(choice["snapshot"])
+        cluster = _cluster({**params, "service": params["service"] or None})
+        yield Backups(cluster, choice, params["service"])
+    except parts.PartError as problem:
+        raise click.ClickException(printable(reworded(str(problem), Invocation()))) from problem
+
+
+def files(**params: Any) -> None:
+    """Lists the files in a backup.
+
+    PATH is a path in the application's containers. Without it, the volumes are listed.
+    """
+    with _backups(params) as backups:
+        if params["path"]:
+            backups.list_files(params["path"])
+        else:
+            backups.list_volumes()
+
+
+def download(**params: Any) -> None:
+    """Downloads a file, a folder or a database's dump from a backup.
+
+    WHAT is a path in the application's containers, the service of a database, or a database of the
+    stack postgres. The result goes into artifacts/downloads, and its path is printed.
+    """
+    here = os.getcwd()
+    with _backups(params) as backups:
+        click.echo(os.path.relpath(backups.download(params["what"]), here))
+
+
 def builders() -> dict[str, Callable[[], click.Command]]:
     command = click.Argument(["cmd"], nargs=-1, required=True, metavar="-- CMD...")
     ports = click.Argument(["ports"], metavar="[LOCAL:]PORT")
@@ -208,5 +274,7 @@ def builders() -> dict[str, Callable[[], click.Command]]:
         "run": partial(LiveCommand, run, command),
         "forward": partial(LiveCommand, forward, ports, _node_option()),
         "ps": partial(LiveCommand, ps, ended, *view, needs_service=False),
+        "volume files": partial(SnapshotCommand, files, click.Argument(["path"], required=False)),
+        "volume download": partial(SnapshotCommand, download, click.Argument(["what"])),
         "top": partial(LiveCommand, top, *view, needs_service=False),
     }

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Dump and load the databases of an archive's volumes, with the program of the nightly backups.
+"""Dump and load the databases of an archive's volumes, with the program of the scheduled backups.
 
 A node may lack that program, so `program` is always a zip file of it, in Base64.
 """
@@ -19,7 +19,8 @@ from . import tar_files
 from .tar_files import ArchiveError, Substitutes
 
 
-def _run(program: str, *arguments: str) -> str:
+def run_zipped(program: str, *arguments: str) -> str:
+    """Return the program's output. Raises ArchiveError."""
     with tempfile.NamedTemporaryFile(suffix=".zip") as file:
         file.write(base64.b64decode(program))
         file.flush()
@@ -32,7 +33,9 @@ def _run(program: str, *arguments: str) -> str:
 def substitutes(program: str, volume: str, root: Path, folder: Path) -> Substitutes:
     """Write what replaces the databases of the volume at `root` into a new private folder."""
     folder.mkdir(mode=0o700)
-    return Substitutes(**json.loads(_run(program, "substitutes", volume, str(root), str(folder))))
+    return Substitutes(
+        **json.loads(run_zipped(program, "substitutes", volume, str(root), str(folder)))
+    )
 
 
 def unpack(program: str, volume: str, tar: Path, root: Path) -> None:
@@ -42,6 +45,6 @@ def unpack(program: str, volume: str, tar: Path, root: Path) -> None:
     # A server creates its files only in an empty folder.
     saved = (root / tar_files.DUMP_FOLDER).rename(root.with_name(f"{root.name}.dump"))
     try:
-        _run(program, "load", volume, str(root), str(saved))
+        run_zipped(program, "load", volume, str(root), str(saved))
     finally:
         shutil.rmtree(saved)

@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+import subprocess
+import tempfile
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
@@ -36,9 +38,25 @@ def unit(job: str, kind: str) -> str:
 def program(*arguments: str) -> str:
     """Run swarm-backup and return its output. Raises BackupError with its error message."""
     code, output, errors = commands.run([PROGRAM, *arguments])
+    if errors.startswith("usage:"):
+        raise BackupError("This node's backup program is too old for that. Run site.yml.")
     if code:
         raise BackupError(MISSING if code == commands.NOT_STARTED else " ".join(errors.split()))
     return output
+
+
+def pieces(arguments: Sequence[str]) -> Iterator[bytes]:
+    """Run swarm-backup and yield its output. Raises BackupError after the last piece."""
+    with tempfile.TemporaryFile() as errors:
+        # run_command would keep the whole output in memory.
+        with subprocess.Popen(  # pylint: disable=ansible-bad-function
+            [PROGRAM, *arguments], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors
+        ) as process:
+            while process.stdout and (piece := process.stdout.read(2**20)):
+                yield piece
+        if process.returncode:
+            errors.seek(0)
+            raise BackupError(" ".join(errors.read(1000).decode(errors="replace").split()))
 
 
 def status(job: str) -> dict[str, Any]:
@@ -47,6 +65,14 @@ def status(job: str) -> dict[str, Any]:
         return dict(json.loads((STATE / f"{job}.status").read_text("utf-8")))
     except (OSError, ValueError):
         return {}
+
+
+def loss() -> str:
+    """Return a sentence about what the loss of this node would cost."""
+    if not (hours := status("backup").get("hours")):
+        return "its loss would cost the writes since its last scheduled backup"
+    span = "hour" if hours == 1 else f"{hours} hours"
+    return f"it backs up every {span}, so its loss would cost the writes of the last {span}"
 
 
 def access() -> dict[str, str]:
@@ -69,6 +95,13 @@ def running_timers() -> list[str]:
     """The jobs whose timers run."""
     states = commands.run(["systemctl", "is-active", *(unit(job, "timer") for job in JOBS)])[1]
     return [job for job, state in zip(JOBS, states.split()) if state == "active"]
+
+
+def makes_backups() -> bool:
+    """Return whether this node has a schedule. A rehearsal only reads the repository."""
+    config = json.loads(CONFIG.read_text("utf-8")) if CONFIG.exists() else {}
+    schedule = config.get("schedules", {}).get("volume_backup_schedule")
+    return bool(schedule) and not config.get("read_only")
 
 
 def repository_folder() -> Path | None:

@@ -19,6 +19,7 @@ from .restores import is_path, plain_name
 from .snapshot_choice import cluster_name
 
 BY_HAND = "ansible-playbook playbooks/volume_backup.yml"
+DECLINED = "volume_backup_declined"
 LEFT_OUT = "backup-status"  # the name of the check
 
 
@@ -93,8 +94,10 @@ def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
     return findings
 
 
-def check_unprotected(hosts: Mapping[str, Api], services: Sequence[Api]) -> list[Finding]:
-    """Warn of the applications' data in a cluster without any scheduled backups."""
+def check_unprotected(
+    hosts: Mapping[str, Api], services: Sequence[Api], is_declined: bool = False
+) -> list[Finding]:
+    """Report the applications' data in a cluster without any scheduled backups."""
     if any(info.get("backups") for info in hosts.values()):
         return []  # the nodes then report what their backups leave out
     tools = [one.name for one in STACKS if one.purpose >= Purpose.OBSERVATION]
@@ -107,9 +110,14 @@ def check_unprotected(hosts: Mapping[str, Api], services: Sequence[Api]) -> list
     }
     if not (data := sorted(names - SELF_BACKED_VOLUMES)):
         return []
-    remedy = "Set one up: ansible-playbook playbooks/add_backups.yml -e repository=REPOSITORY"
     problem = f"no scheduled backup has the data in {', '.join(data)}"
-    return [warning("cluster", problem, remedy, LEFT_OUT)]
+    if is_declined:
+        return [notice("cluster", problem, LEFT_OUT)]
+    remedy = (
+        f"If you can lose it, set {DECLINED}: true in the inventory. Otherwise run: "
+        "ansible-playbook playbooks/add_backups.yml -e repository=REPOSITORY"
+    )
+    return [error("cluster", problem, remedy, LEFT_OUT)]
 
 
 def ages(repository: Api, now: float) -> list[dict[str, str]]:

@@ -25,7 +25,7 @@ from ..stackfile.schedule import is_run
 from .snapshot_choice import THIS, Choice, Source, Target, choose, cluster_name, is_of
 
 # The label of a service that a restore has stopped: the IDs of the nodes that had its tasks.
-PAUSED = "monsterstack.swarm.restoring"
+PAUSED = stopped.RESTORING
 # The label of a restarting service: the temporary constraints that keep it on those nodes.
 STEERED = "monsterstack.swarm.restoring.constraints"
 STACK = "com.docker.stack.namespace"
@@ -118,6 +118,7 @@ def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api])
                 {
                     **{key: [] for key in (*MERGED, "users")},
                     "path": mounts.normal(mount.path),
+                    "place": mount.place,
                     "driver": mount.driver,
                     "remote": mount.is_remote,
                     # Options with a password stay out of results.
@@ -132,6 +133,7 @@ def mounted(services: Iterable[Api], tasks: Sequence[Api], nodes: Sequence[Api])
                     "running": nodes_of(service, tasks),
                     "eligible": eligible,
                     "read_only": mount.read_only,
+                    "target": mounts.normal(mount.target),
                 }
             )
     return {name: used_by(entry, entry["users"]) for name, entry in found.items()}

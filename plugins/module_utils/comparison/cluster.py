@@ -94,6 +94,7 @@ class Options:
     is_preview: bool = False
     encrypts: bool = False  # new networks are encrypted
     pulls: bool = False  # the manager may pull images, to read them
+    repeats_jobs: bool = False  # see StackConfig
     node_volumes: Sequence[str] = ()  # the names of the volumes on the nodes' disks
     network_mounts: Api = field(default_factory=dict)  # see volumes.Cluster
 
@@ -410,7 +411,7 @@ def _steps(
         held=pace["services"] if pace and options.canary_seconds else (),
         blocked=bool(found.work()) and not found.harmless,
     )
-    run = bool(before) and jobs.is_new(document, before, view.records)
+    run = bool(before) and (options.repeats_jobs or jobs.is_new(document, before, view.records))
     return jobs.steps(view.stack, given, before, run, work, pace, len(snapshot.nodes))
 
 
@@ -436,7 +437,8 @@ def _compare_document(
     steps = jobs.new_first(stack, document, entries, steps, blocked)
     pace = timing.pace(document, entries, options.canary_seconds, options.serial)
     needed = any(entry["action"] != "unchanged" for entry in entries.values())
-    needed = needed or (jobs.DONE in document and any(step["job"] for step in steps))
+    runs_jobs = any(step["job"] for step in steps)
+    needed = needed or (runs_jobs and (jobs.DONE in document or options.repeats_jobs))
     good = current_record(view.records)
     lines = [f"{url} gave 5xx, and is requested again" for url in unjudged.failing_urls(good)]
     needed = needed or bool(lines)

@@ -73,7 +73,7 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
         *named("image-updates", case.newer_images),
         *named("postgres-status", case.postgres),
         *named("backup-status", backups.check_nodes(facts)),
-        *named("backup-status", backups.check_unprotected(facts, specs)),
+        *named("backup-status", backups.check_unprotected(facts, specs, case.declines_backups)),
         *named("container-data", case.container_data),
         *named("scheduled-jobs", scheduled_jobs.findings_of(case.status.get("jobs") or [])),
         *named("scheduled-jobs", scheduled_jobs.check_timers(facts)),

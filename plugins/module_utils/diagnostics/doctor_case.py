@@ -56,6 +56,7 @@ class Case:
     stacks: Sequence[str] = ()  # the inventory's list
     container_data: Sequence[Finding] = ()
     wants_encryption: bool = True  # the inventory's swarm_encryption
+    declines_backups: bool = False
 
     @property
     def encrypted(self) -> bool:

@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 HEADER = struct.Struct("!B3xI")
 CHUNK = 256 * 1024
 ENGINE_SECONDS = 15
+BACKUP_PROGRAM = "/usr/local/sbin/swarm-backup"
 CLONE_NEWNET = 0x40000000
 
 
@@ -198,6 +199,31 @@ class Operations:
         self._send(Frame.STARTED)
         self._relay(self._input.makefile("rb"), framed=False)
 
+    def backup_program(self, words: list[str]) -> int:
+        """Send the output of the node's backup program, and return its exit code."""
+        import subprocess
+
+        if not os.path.exists(BACKUP_PROGRAM):
+            raise OSError("it makes no backups. Set them up with 'monsterstack add-backups'")
+        with subprocess.Popen(  # pylint: disable=ansible-bad-function
+            [BACKUP_PROGRAM, *words],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            start_new_session=True,
+        ) as process:
+            self._cleanups.append(lambda: os.killpg(process.pid, signal.SIGTERM))
+            errors = threading.Thread(target=self._relay_pipe, args=(Frame.STDERR, process.stderr))
+            errors.start()
+            self._relay_pipe(Frame.STDOUT, process.stdout)
+            errors.join()
+        self._cleanups.pop()
+        return process.returncode
+
+    def _relay_pipe(self, kind: Frame, pipe: IO[bytes] | None) -> None:
+        while pipe and (data := pipe.read(CHUNK)):
+            self._send(kind, data)
+
     def stored_logins(self) -> Any:
         """Return the registry logins of the Docker client's configuration file."""
         path = os.path.expanduser("~/.docker/config.json")
@@ -285,6 +311,7 @@ class Operations:
             "get": self.get,
             "execute": self.execute,
             "connect": self.connect,
+            "backup_program": self.backup_program,
             "stored_logins": self.stored_logins,
             "create_service": self.create_service,
             "output": self.output,

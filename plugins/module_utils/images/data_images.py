@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Keep a service with data on the image that its tag has moved to.
+"""Keep a service with data on the image that its tag has moved to, or that it was upgraded to.
 
 Many servers convert their data when they start, and an older version cannot open it afterwards.
 """
@@ -19,7 +19,9 @@ from ..records.history import short_image
 from ..records.store import look_at_releases, record
 from ..records.stored import Record
 from ..rollout.snapshot import FAILED, Snapshot
+from ..stackfile import mounts
 from ..stackfile.dialect import KEY
+from .server_versions import version_of
 
 # A task that has run this long after a failed one shows that its image can open the data.
 STABLE_SECONDS = 15
@@ -33,11 +35,20 @@ def has_moved(before: str, after: str) -> bool:
     return bool(same and new.tag and new.digest and old.digest not in ("", new.digest))
 
 
+def is_upgrade(before: str, after: str) -> bool:
+    """Return whether the second reference has a newer major version of the same database server."""
+    old, new = version_of(before, {}), version_of(after, {})
+    if not (old and new) or old.matches(new):
+        return False
+    return old.server is new.server and old.series < new.series
+
+
 def _moved(images: Mapping[str, str], running: Mapping[str, Api]) -> dict[str, str]:
     return {
         name: live["image"]
         for name, live in running.items()
-        if live.get("has_data") and has_moved(images.get(name, ""), live["image"])
+        if live.get("has_data") and name in images
+        if has_moved(images[name], live["image"]) or is_upgrade(images[name], live["image"])
     }
 
 
@@ -63,7 +74,22 @@ def staying(
         for name, image in _moved(target["images"], running).items()
         if name in target["compose"]["services"]
         and (proven.get(name) == image or not _fails(services[name], image, snapshot))
+        and (has_moved(target["images"][name], image) or _has_volumes(stack, target, name, running))
     }
+
+
+def _volume_of(stack: str, document: Api, mount: Api) -> str:
+    if mount.get("type") != "volume" or not (key := mount.get("source")):
+        return ""
+    return mounts.volume_name(stack, key, (document.get("volumes") or {}).get(key) or {})
+
+
+def _has_volumes(stack: str, target: Record, name: str, running: Mapping[str, Api]) -> bool:
+    """Return whether a recorded service mounts no other volumes than the running one."""
+    document = target["compose"]
+    entries = document["services"][name].get("volumes") or ()
+    recorded = {_volume_of(stack, document, mount) for mount in entries} - {""}
+    return recorded <= set(running[name].get("volumes", {}).values())
 
 
 def _fails(service: Api, image: str, snapshot: Snapshot) -> bool:
@@ -88,6 +114,11 @@ def with_images(
         body = result["services"][name]
         written = body["image"]
         body["image"] = str(parse_reference(image)._replace(name=parse_reference(written).name))
+        if is_upgrade(written, image):  # PostgreSQL 18 mounts its volume elsewhere
+            body["image"] = image
+            paths = {volume: path for path, volume in running[name].get("volumes", {}).items()}
+            for mount in body.get("volumes") or ():
+                mount["target"] = paths.get(_volume_of(stack, result, mount), mount["target"])
         targets = {mount["target"] for mount in body.get("volumes") or ()}
         for path, volume in running[name].get("volumes", {}).items():
             key = volume_key(name, path)

@@ -7,11 +7,9 @@ PostgreSQL does not start on them. MySQL, MariaDB and MongoDB reject them or con
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from enum import Enum
 
+from ..images.server_versions import Server, Version, version_of
 from ..model.findings import Finding
 from ..model.references import image_name, parse_reference
 from ..records.history import same_image
@@ -25,80 +23,10 @@ from .data_facts import Release
 from .facts import service_finding
 
 RULE = "database-version"
-RECIPE = "docs/common-applications.md#a-databases-major-upgrade"
+UPGRADE = "ansible-playbook playbooks/upgrade_database.yml"
 
 # Returns an image's environment, which is empty if the manager lacks the image.
 EnvironmentOf = Callable[[str], Mapping[str, str]]
-
-
-class Server(str, Enum):
-    POSTGRES = "PostgreSQL"
-    MARIADB = "MariaDB"
-    MYSQL = "MySQL"
-    MONGO = "MongoDB"
-
-
-@dataclass(frozen=True)
-class Signs:
-    """How an image shows a server's version. `oldest` rules out tags that count something else."""
-
-    variables: tuple[str, ...]
-    images: str
-    oldest: int
-
-
-SIGNS = {
-    Server.POSTGRES: Signs(("PG_MAJOR", "PG_VERSION"), "postgres(?:ql)?|postgis", 9),
-    Server.MARIADB: Signs(("MARIADB_VERSION", "MARIADB_MAJOR"), "mariadb", 5),
-    Server.MYSQL: Signs(("MYSQL_VERSION", "MYSQL_MAJOR"), "mysql(?:-server)?", 5),
-    Server.MONGO: Signs(("MONGO_VERSION", "MONGO_MAJOR"), "mongo(?:db)?", 3),
-}
-# Debian's package versions begin with an epoch, as in 1:11.4.2+maria.
-_NUMBERS = re.compile(r"(?:\d:)?(\d{1,2})(?:\.(\d+))?(?=$|[-.+~_]|beta|rc)")
-_EXTENSION_TAG = re.compile(r"(?:^|-)pg(\d\d)\b")
-
-
-@dataclass(frozen=True)
-class Version:
-    """A server's series: the numbers within which its files stay compatible."""
-
-    server: Server
-    series: tuple[int, ...]
-
-    @classmethod
-    def parse(cls, server: Server, text: str) -> Version | None:
-        match = _NUMBERS.match(text)
-        if not match or int(match[1]) < SIGNS[server].oldest:
-            return None
-        numbers = tuple(int(number) for number in match.groups() if number)
-        has_one_number = server is Server.POSTGRES and numbers[0] >= 10
-        return cls(server, numbers[:1] if has_one_number else numbers)
-
-    @property
-    def number(self) -> str:
-        return ".".join(map(str, self.series))
-
-    def __str__(self) -> str:
-        return f"{self.server.value} {self.number}"
-
-    def matches(self, other: Version) -> bool:
-        """Return whether the versions agree as far as both are known: a tag may say only 8."""
-        pairs = zip(self.series, other.series)
-        return self.server is other.server and all(own == theirs for own, theirs in pairs)
-
-
-def version_of(image: str, environment: Mapping[str, str]) -> Version | None:
-    """Return the server in an image, by the image's environment or else by its tag."""
-    for server, signs in SIGNS.items():
-        for variable in signs.variables:
-            if version := Version.parse(server, environment.get(variable, "")):
-                return version
-    tag = parse_reference(image).tag
-    for server, signs in SIGNS.items():
-        if re.fullmatch(signs.images, image_name(image)):
-            return Version.parse(server, tag)
-    extension = _EXTENSION_TAG.search(tag)
-    return Version.parse(Server.POSTGRES, extension[1]) if extension else None
 
 
 def _earlier_images(release: Release, service: Service, mount: Mount) -> list[str]:
@@ -183,7 +111,12 @@ def _finding(
     was_moved = any(old.tag == parse_reference(service.image).tag for old in references)
     tags = [f"{old.name}:{old.tag}" for old in references if old.tag and not was_moved]
     back = f"Keep the image {tags[0]}" if tags else f"Use an image of {old}"
-    remedy = f"{back}. To change the version, copy the data into a second server: {RECIPE}."
     if new.server is not Server.POSTGRES:
-        remedy += f" For an upgrade in place, back up and add -e skip_checks={RULE}."
+        remedy = f"{back}. For an upgrade in place, back up and add -e skip_checks={RULE}."
+    elif old.server is new.server and old.series < new.series:
+        remedy = (
+            f"{back}, or copy the data into the new version: {UPGRADE} -e service={service.name}"
+        )
+    else:
+        remedy = f"{back}."
     return service_finding(RULE, service, text, remedy)

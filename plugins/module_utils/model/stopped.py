@@ -18,6 +18,7 @@ Spec = Mapping[str, Any]
 LABEL = "monsterstack.swarm.stopped"
 NOWHERE = "node.id == stopped"
 HALTED = "node.id == volume-keep"  # see release/halt.py
+RESTORING = "monsterstack.swarm.restoring"  # see backup/restores.py
 COPIED = "monsterstack.swarm.copied"
 
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..backup.restores import SNAPSHOT_ID
+from ..backup import parts
 from ..backup.timers import SFTP
 from ..model import times
 from ..model.text import did_you_mean
@@ -65,6 +65,7 @@ class Asked:
     groups: Collection[str] = ()
     unknown: Sequence[str] = ()
     playbooks: Collection[str] = ()
+    instances: Mapping[str, str] = field(default_factory=dict)  # their stacks, by their names
 
     @property
     def named(self) -> list[str]:
@@ -356,13 +357,32 @@ def _volume_restore(asked: Asked) -> list[str]:
     for word in ("snapshot", "from_cluster"):
         if word in asked.typed and "archive" in asked.typed:
             return [f"{word} and archive are two sources: pass one of them."]
-    text = str(asked.typed.get("snapshot", "latest"))
-    if SNAPSHOT_ID.fullmatch(text) or times.is_time(text):
-        return []
-    return [
-        f"snapshot={text}: pass a snapshot's ID, or a time in UTC such as {times.EXAMPLES}. "
-        "To list them: ansible-playbook playbooks/volume_backup.yml -e do=list"
-    ]
+    try:
+        parts.check_snapshot(str(asked.typed.get("snapshot", "")))
+    except parts.PartError as problem:
+        return [str(problem)]
+    return []
+
+
+def _volume_restore_file(asked: Asked) -> list[str]:
+    if not str(asked.typed.get("path", "")).startswith("/"):
+        return ["Name the file by its whole path in the container: -e path=/app/media/logo.png"]
+    return _volume_restore(asked)
+
+
+def _into_instance(asked: Asked) -> list[str]:
+    """Production's data goes only into a further instance of its stack."""
+    name = asked.stack.name
+    if name in asked.instances:
+        return _recover(asked)
+    own = [f"-e stack={one}" for one, origin in asked.instances.items() if origin == name]
+    remedy = "Add one: ansible-playbook playbooks/add_staging.yml -e new_domain=HOST"
+    remedy = f"Name the stack that gets its data: {' or '.join(own)}" if own else remedy
+    return [f"{name} is no staging instance, so its data is never replaced this way. {remedy}"]
+
+
+def _upgrade_database(asked: Asked) -> list[str]:
+    return [] if "service" in asked.typed else ["Name the PostgreSQL service: -e service=db."]
 
 
 def _split(value: Any) -> list[str]:
@@ -400,6 +420,10 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "volume_move": _volume_move,
     "volume_backup": _volume_backup,
     "volume_restore": _volume_restore,
+    "volume_restore_file": _volume_restore_file,
+    "volume_load": _into_instance,
+    "rehearse": _into_instance,
+    "upgrade_database": _upgrade_database,
 }
 # The playbooks whose rule reads the stack's files.
 READING_THE_STACK = frozenset({"adopt", "probe", "rolling_update", "scale"})

@@ -23,6 +23,7 @@ from ..model.api import Api
 FIREWALL_RULES = Path("/etc/monsterstack-swarm-firewall.nft")
 VIRTUAL_ADDRESS = Path("/etc/monsterstack-swarm-address")
 REPAIR_SWITCH = Path("/usr/local/lib/swarm-jobs/repair-endpoints")
+RECEIVERS = REPAIR_SWITCH.with_name("receivers.json")
 ALERTMANAGER = "monitoring_alertmanager"
 
 
@@ -57,6 +58,7 @@ def look(facts: Mapping[str, Any]) -> dict[str, InForce]:
             volumes = with_commands(json.loads(read(file) or ""))
             found |= _written(file, {f"{file.stem}/backup": volumes})
     found |= _written(REPAIR_SWITCH, {"swarm_repair_endpoints": True})
+    found |= _written(RECEIVERS, dict.fromkeys(json.loads(read(RECEIVERS) or "{}"), True))
     if rules := read(FIREWALL_RULES):
         lists = re.findall(r"set published\d \{[^{]*\{(.*)\}", rules)
         sources = [one.strip() for text in lists for one in text.split(",")]

@@ -161,6 +161,10 @@ PROTECTIONS = (
         "false",
         in_releases=True,
     ),
+    *(
+        Protection(name, "swarm", PRESENCE, "end the notifications of problems", "[]")
+        for name in ("notifications", "notify")
+    ),
     Protection("virtual_address", "virtual_address", PRESENCE, "remove the virtual IP", "[]"),
     Protection("edge_env.ACME_EMAIL", "edge", PRESENCE, "end the certificates by ACME", '""'),
     Protection(

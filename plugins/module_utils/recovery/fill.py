@@ -45,7 +45,7 @@ class Rules:
     rehearsed_until: float = 0
 
     def is_rehearsed(self, source: Source, cluster: str) -> bool:
-        """Whether a nightly backup of this cluster has saved what its rehearsal had left."""
+        """Whether a scheduled backup of this cluster has saved what its rehearsal had left."""
         is_left = self.own_since <= source.restored < self.rehearsed_until
         return is_left and source.cluster == cluster
 

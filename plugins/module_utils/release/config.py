@@ -68,6 +68,7 @@ class StackConfig:
     registries: list[str] = field(default_factory=list)
     serial: int = 0
     is_update: bool = False  # a deploy of the whole stack without a tag
+    repeats_jobs: bool = False  # the data is new, so the jobs run even for a known release
     kept: KeptData | None = None
     has_move_page: bool = False  # the maintenance page of a database's move is on
 

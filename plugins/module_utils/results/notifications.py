@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Parse the receivers of release notifications, and build the HTTP request for each."""
+"""Parse the receivers of notifications, and build the HTTP request for each."""
 
 from __future__ import annotations
 
@@ -15,8 +15,10 @@ from ..model.findings import Finding, error
 
 # Ansible warns about a variable named notify, which is also a keyword of tasks.
 VARIABLES = ("notifications", "notify")
-KINDS = ("webhook", "slack", "ntfy")
+HEARTBEAT = "heartbeat"  # it gets no message, but a request each minute
+KINDS = ("webhook", "slack", "ntfy", HEARTBEAT)
 KEYS = (*KINDS, "token", "only_failures")
+NODE_FILE = "/usr/local/lib/swarm-jobs/receivers.json"  # it has the receivers by variable
 PRINTABLE = re.compile(r"[!-~]*")
 TEXT_LIMIT = 900  # characters; ntfy turns more than 4096 bytes into an attachment
 
@@ -57,7 +59,10 @@ def read_receivers(variable: str, given: Any) -> tuple[list[Receiver], list[Find
 def _problem(entry: Any) -> tuple[str, str] | None:
     """Return (problem, remedy) for an invalid entry, without quoting any value."""
     if not isinstance(entry, Mapping) or not set(entry) & set(KINDS):
-        return "it names no receiver", "Write webhook: URL, slack: URL or ntfy: URL."
+        return (
+            "it names no receiver",
+            "Write webhook: URL, slack: URL, ntfy: URL or heartbeat: URL.",
+        )
     if unknown := sorted(str(key) for key in entry if key not in KEYS):
         return f"unknown key {', '.join(unknown)}", f"The keys are {', '.join(KEYS)}."
     if not isinstance(entry.get("only_failures", False), bool):
@@ -143,7 +148,9 @@ def _lines(release: Mapping[str, Any], probes: Sequence[Mapping[str, Any]]) -> l
 
 def request(receiver: Receiver, event: Mapping[str, Any]) -> tuple[dict[str, str], bytes] | None:
     """Return the POST's headers and body, or None if the receiver skips this event."""
-    if receiver.only_failures and event["succeeded"]:
+    # Whoever has heard of a problem also hears of its end.
+    is_routine = event["succeeded"] and "problem" not in event
+    if receiver.kind == HEARTBEAT or (receiver.only_failures and is_routine):
         return None
     headers = {"Authorization": f"Bearer {receiver.token}"} if receiver.token else {}
     text = "\n".join(filter(None, (event["text"], event["url"])))

@@ -86,6 +86,8 @@ class RunResult:
     database_copies: list[dict[str, Any]] = field(default_factory=list)
     # What recover.yml has restored, and the stacks that still wait for their projects.
     recovery: dict[str, Any] | None = None
+    # What rehearse.yml has found out.
+    rehearsal: dict[str, Any] | None = None
     # The lines that the brief output of a release has left out.
     details: list[str] = field(default_factory=list)
     # The index in `releases` of each stack's release in progress.
@@ -112,6 +114,8 @@ class RunResult:
             self.database_copies.append(dict(answer["copy"]))
         elif module == "_recovery" and "recovery" in answer:
             self.recovery = dict(answer["recovery"])
+        elif module == "_rehearsal_return" and "rehearsal" in answer:
+            self.rehearsal = dict(answer["rehearsal"])
         elif module == "_swarm_info":
             if "drift" in answer:
                 self.drift = [dict(service) for service in answer["drift"]]
@@ -149,4 +153,5 @@ class RunResult:
             **({} if self.drift is None else {"drift": self.drift}),
             **({} if self.routes is None else {"routes": self.routes}),
             **({} if self.recovery is None else {"recovery": self.recovery}),
+            **({} if self.rehearsal is None else {"rehearsal": self.rehearsal}),
         }

@@ -11,7 +11,6 @@ import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
-from urllib.error import HTTPError
 
 from ansible import constants
 
@@ -42,11 +41,14 @@ def send(
     receivers: Sequence[Receiver], events: Sequence[Mapping[str, Any]], seconds: float = SECONDS
 ) -> list[str]:
     """Post the events to all receivers in parallel; returns a warning for each that failed."""
+    # The import is slow, and most runs notify nobody.
+    from ...module_utils.results.delivery import deliver_to
+
     problems = dict.fromkeys(receivers, f"no response within {seconds:g} s")
 
     def deliver(receiver: Receiver) -> None:
         requests = filter(None, (request(receiver, event) for event in events))
-        failures = [_post(receiver.url, *one, seconds) for one in requests]
+        failures = [deliver_to(receiver.url, *one, seconds) for one in requests]
         problems[receiver] = next(filter(None, failures), "")
 
     # Use daemon threads: a receiver that sends its response slowly must not hold up the exit.
@@ -57,23 +59,3 @@ def send(
     for thread in threads:
         thread.join(max(0.0, deadline - time.monotonic()))
     return [f"The {one} was not notified: {why}." for one, why in problems.items() if why]
-
-
-def _post(url: str, headers: dict[str, str], body: bytes, seconds: float) -> str:
-    """Post and return the error or "", but no exception's text, which may hold the URL."""
-    # Imported here because it is slow, and most runs notify nobody.
-    from http.client import HTTPException
-
-    from ansible.module_utils.urls import ConnectionError as UrlError
-    from ansible.module_utils.urls import open_url
-
-    try:
-        # No redirects: the token is for this host only.
-        how = {"follow_redirects": "none", "use_netrc": False, "timeout": seconds}
-        open_url(url, body, headers, method="POST", **how).close()
-    except HTTPError as problem:
-        return f"HTTP status {problem.code}"
-    except (OSError, ValueError, HTTPException, UrlError) as problem:
-        cause = getattr(problem, "reason", problem)
-        return getattr(cause, "strerror", None) or type(cause).__name__
-    return ""

@@ -98,8 +98,9 @@ class CallbackModule(CallbackBase):
         except OSError as problem:
             self._display.warning(f"The result of this run was not written: {problem}")
         url = notifications.job_url(os.environ)
-        if events := notifications.events(document, self._result.deploying, url):
-            for warning in notifier.send(notifier.remembered(), events):
+        events = notifications.events(document, self._result.deploying, url)
+        if events and (receivers := notifier.remembered()):
+            for warning in notifier.send(receivers, events):
                 self._display.warning(warning)
 
     def _collect(self, result: Any) -> None:

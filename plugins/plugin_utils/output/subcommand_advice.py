@@ -53,7 +53,7 @@ def _subcommand(playbook: str, values: dict[str, str]) -> list[str]:
     command = subcommands()[playbook]
     words, remaining = [command.name], dict(values)
     for name in command.arguments:
-        if not remaining.get(name) or command.variables[name].kind == "phrase":
+        if not remaining.get(name) or command.variables[name].multiline:
             break
         words.append(remaining.pop(name))
     for name, value in remaining.items():

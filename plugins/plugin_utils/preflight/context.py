@@ -366,6 +366,7 @@ class Context:
             registries=self.registries,
             serial=whole(values.get("serial", 0)),
             kept=decode(KeptData, kept) if (kept := values.get("stack_kept")) else None,
+            repeats_jobs=flag(values, "stack_repeats_jobs"),
             is_update=pulls and not self.run.services,
             pipeline=whole(values.get("pipeline_number", 0)),
         )

@@ -10,11 +10,13 @@ import re
 import subprocess
 import sys
 from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
 
 from .. import _compat
 from ..output import progress
 from ..runtime.variables import Variables
 
+RELEASE_RESULT = Path("artifacts/rolling_update/result.json")
 # The output has only the outer run's clock and recap.
 _CLOCK = re.compile(r"^ ?\d+:\d\d  ")
 _RECAP = re.compile(r".* : \S*ok=\d+ .*changed=|\S*Finished in \d+ s")

@@ -231,4 +231,5 @@ def _comparison_options(
         is_preview=config.is_preview,
         encrypts=config.encryption,
         pulls=_pulls(request),
+        repeats_jobs=config.repeats_jobs,
     ), lines

@@ -13,6 +13,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ...module_utils.jobs.endpoint_state import SWITCH
 from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.model.api import Api
+from ...module_utils.results import notifications
 from ...module_utils.stackfile.schedule import LABEL
 
 NO_HOST = "all:!all"  # Ansible rejects an empty list of hosts
@@ -66,6 +67,13 @@ class ReleasePlays:
         return (job_hosts(self.hostvars, self.groups) if has_work else []) or NO_HOST
 
     @property
+    def receivers(self) -> dict[str, list[dict[str, object]]] | None:
+        """Whom the nodes notify of problems. A second project leaves that as it is."""
+        if "guest_project" in self.groups:
+            return None
+        return _receivers(self.hostvars[self.groups["managers"][0]])
+
+    @property
     def standby_images(self) -> dict[str, list[str]]:
         """The images that a node lacks and may have to run, by node."""
         return self._images_by_node("standby_images")
@@ -106,7 +114,7 @@ class ReleasePlays:
 def job_hosts(hostvars: Mapping[str, Api], groups: Groups) -> list[str]:
     """Return the hosts for the role scheduled_jobs: reachable managers, and workers with its timer.
 
-    The repair of endpoints needs all reachable nodes. Without it and schedules there are none.
+    Repairs and notifications need all reachable nodes. Without those and schedules there are none.
     """
     primary = groups.get(PRIMARY) or ()
     nodes = [*groups.get("managers", ()), *groups.get("workers", ())]
@@ -119,7 +127,7 @@ def job_hosts(hostvars: Mapping[str, Api], groups: Groups) -> list[str]:
         return [
             name for name, one in seen.items() if "engine" in one and one.get("job_timer") is None
         ]
-    if primary and boolean(hostvars[nodes[0]].get("swarm_repair_endpoints", True), strict=False):
+    if primary and _needs_all_nodes([hostvars[name] for name in nodes]):
         return [name for name in nodes if "engine" in _facts(hostvars[name])]
     # A stack's host has its facts as a template, which cannot be evaluated through hostvars.
     had_schedules = any(_facts(hostvars[name]).get("has_schedules") for name in primary)
@@ -129,6 +137,21 @@ def job_hosts(hostvars: Mapping[str, Api], groups: Groups) -> list[str]:
     workers = groups.get("workers", ())
     demoted = [name for name in workers if _facts(hostvars[name]).get("job_timer") is not None]
     return managers + demoted
+
+
+def _needs_all_nodes(nodes: Sequence[Api]) -> bool:
+    if boolean(nodes[0].get("swarm_repair_endpoints", True), strict=False) or _receivers(nodes[0]):
+        return True
+    return any(notifications.NODE_FILE in _facts(node).get("files", ()) for node in nodes)
+
+
+def _receivers(host: Api) -> dict[str, list[dict[str, object]]]:
+    by_variable = {}
+    for name in notifications.VARIABLES:
+        given = None if name in host.get("other_variables", ()) else host.get(name)
+        if receivers := notifications.read_receivers(name, given)[0]:
+            by_variable[name] = [vars(receiver) for receiver in receivers]
+    return by_variable
 
 
 def _facts(host: Api) -> Api:

@@ -17,6 +17,7 @@ from typing import Any
 
 import yaml
 
+from ...module_utils.backup.report import DECLINED
 from ...module_utils.images import build_contexts
 from ...module_utils.model.addresses import is_ip
 from ...module_utils.model.findings import Finding, Level
@@ -56,6 +57,12 @@ FORWARDED = (
     "TLS ends at the edge. If logins fail or links begin with http://, let the application trust "
     "the header X-Forwarded-Proto from 10.0.0.0/8. The manual's page First deploy shows how."
 )
+OFFER = "Do you want hourly backups? They need an S3 bucket or an SFTP server. [Y/n]"
+ADD_BACKUPS = (
+    "Once the site runs, set up its backups: "
+    "ansible-playbook monsterstack.swarm.add_backups -e repository=s3:https://HOST/BUCKET"
+)
+NO_BACKUPS = f"\n# The doctor accepts that a dead server loses all its data.\n{DECLINED}: true\n"
 DEFINITION = """\
 ---
 stack_definition:
@@ -145,7 +152,15 @@ def new(folder: Path, stack: str, options: Options, ask: web_service.Ask) -> Pla
 
     choice = chosen(folder, options, ask)
     layout = Layout(folder, choice, domain, texts, SETTINGS, bool(options.email))
-    return around(folder, stack, layout, options, ask)
+    return _with_backup_choice(around(folder, stack, layout, options, ask), ask)
+
+
+def _with_backup_choice(plan: Plan, ask: web_service.Ask) -> Plan:
+    """Offer backups. They need a cluster, so the plan only names their command."""
+    if ask(OFFER).strip().lower() not in ("n", "no"):
+        return replace(plan, lines=[*plan.lines, ADD_BACKUPS])
+    text = plan.files[SETTINGS].content().decode() + NO_BACKUPS
+    return replace(plan, files={**plan.files, SETTINGS: File(text.encode)})
 
 
 def around(

@@ -18,3 +18,7 @@ argument_specs:
         type: bool
         default: false
         description: Whether the timer also repairs lost endpoints. Every node then needs the role, workers too.
+      scheduled_jobs_receivers:
+        type: dict
+        no_log: true
+        description: Who is notified of failed backups, routes and services. Null changes nothing.

@@ -28,6 +28,18 @@
   vars:
     ansible_no_target_syslog: true  # the journal would get the whole program
 
+- name: Install | Store the receivers of notifications
+  monsterstack.swarm._private_file:
+    path: "{{ __scheduled_jobs_receivers_file }}"
+    text: "{{ scheduled_jobs_receivers | to_json }}"
+  when: scheduled_jobs_receivers is truthy
+
+- name: Install | End the notifications
+  ansible.builtin.file:
+    path: "{{ __scheduled_jobs_receivers_file }}"
+    state: absent
+  when: __scheduled_jobs_has_other_receivers and scheduled_jobs_receivers is falsy
+
 - name: Install | Mark the setup as complete
   monsterstack.swarm._private_file:
     path: "{{ __scheduled_jobs_folder }}/installed"

@@ -1,16 +1,23 @@
 ---
 __scheduled_jobs_folder: /usr/local/lib/swarm-jobs
-__scheduled_jobs_units: [swarm-endpoints.service, swarm-jobs.service, swarm-jobs.timer]
-# The program and everything that it imports from plugins/module_utils. A test imports it with only these files.
+__scheduled_jobs_units: [swarm-endpoints.service, swarm-jobs.service, swarm-jobs.timer, swarm-watch.service]
+# The programs and everything that they import from plugins/module_utils. A test imports them with only these files.
 __scheduled_jobs_sources:
+  - backup/node_program.py
+  - edge/route_requests.py
+  - edge/route_site.py
+  - edge/served_certificates.py
   - engine/client.py
   - engine/commands.py
   - engine/frames.py
+  - engine/inside.py
   - engine/lock.py
   - engine/next_run.py
   - engine/private_files.py
   - engine/progress.py
+  - engine/secure.py
   - engine/specs.py
+  - hosts/node_certificate.py
   - jobs/endpoint_calls.py
   - jobs/endpoint_node.py
   - jobs/endpoint_plan.py
@@ -37,6 +44,7 @@ __scheduled_jobs_sources:
   - model/redaction.py
   - model/references.py
   - model/replaced.py
+  - model/route_targets.py
   - model/run_labels.py
   - model/stopped.py
   - model/text.py
@@ -46,7 +54,10 @@ __scheduled_jobs_sources:
   - records/history.py
   - records/source.py
   - records/stored.py
+  - results/delivery.py
+  - results/notifications.py
   - rollout/exits.py
+  - rollout/route_result.py
   - rollout/snapshot.py
   - stackfile/compose.py
   - stackfile/compose_values.py
@@ -56,6 +67,9 @@ __scheduled_jobs_sources:
   - stackfile/schedule.py
   - stackfile/start_order.py
   - stackfile/yaml_parser.py
+  - watch/incidents.py
+  - watch/problems.py
+  - watch/program.py
 __scheduled_jobs_origins: "{{ [role_path ~ '/../../plugins/module_utils/'] | product(__scheduled_jobs_sources) | map('join') | list
   + [role_path ~ '/files/'] | product(__scheduled_jobs_units) | map('join') | list }}"
 __scheduled_jobs_unit_files: "{{ ['/etc/systemd/system/'] | product(__scheduled_jobs_units) | map('join') | list }}"
@@ -63,7 +77,12 @@ __scheduled_jobs_program_files: "{{ [__scheduled_jobs_folder ~ '/swarm_jobs/']
   | product(__scheduled_jobs_sources) | map('join') | list }}"
 __scheduled_jobs_texts: "{{ query('ansible.builtin.file', *__scheduled_jobs_origins, rstrip=false) }}"
 __scheduled_jobs_digest: "{{ __scheduled_jobs_texts | join | hash('sha256') }}"
+__scheduled_jobs_receivers_file: "{{ __scheduled_jobs_folder }}/receivers.json"
+__scheduled_jobs_has_other_receivers: "{{ scheduled_jobs_receivers is not none
+  and scheduled_jobs_host_info.files.get(__scheduled_jobs_receivers_file)
+  != (scheduled_jobs_receivers | to_json | hash('sha256') if scheduled_jobs_receivers else none) }}"
 __scheduled_jobs_is_due: "{{ not scheduled_jobs_host_info.job_timer
+  or __scheduled_jobs_has_other_receivers
   or 'swarm-jobs.timer' in scheduled_jobs_host_info.stopped_units | default([])
   or (__scheduled_jobs_folder ~ '/repair-endpoints' in scheduled_jobs_host_info.files) != scheduled_jobs_repair_endpoints | bool
   or scheduled_jobs_host_info.files.get(__scheduled_jobs_folder ~ '/installed') != __scheduled_jobs_digest | hash('sha256')

@@ -37,9 +37,13 @@ argument_specs:
         type: bool
         default: false
         description: For a rehearsal. The cluster restores from the repository, has no timers, and writes nothing there.
+      volume_backup_declined:
+        type: bool
+        default: false
+        description: Whether the doctor accepts data without a backup.
       volume_backup_schedule:
         type: str
-        default: "02:30"
+        default: hourly
         description: When to back up, as a systemd calendar event. If empty, only by hand.
       volume_backup_drill_schedule:
         type: str
@@ -51,7 +55,7 @@ argument_specs:
         description: When to apply the retention. If empty, only by hand.
       volume_backup_keep:
         type: dict
-        default: {last: 3, daily: 7, weekly: 4, monthly: 6}
+        default: {last: 3, hourly: 24, daily: 7, weekly: 4, monthly: 6}
         description: How many snapshots of each volume stay.
         options:
           last: {type: int, description: The newest snapshots.}

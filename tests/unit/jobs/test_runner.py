@@ -289,7 +289,7 @@ def test_the_role_installs_all_that_the_program_imports(tmp_path):
     for name in variables["__scheduled_jobs_sources"]:
         (tmp_path / "swarm_jobs" / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(PROJECT / "plugins/module_utils" / name, tmp_path / "swarm_jobs" / name)
-    command = [sys.executable, "-ESc", "import swarm_jobs.jobs.runner"]
+    command = [sys.executable, "-ESc", "import swarm_jobs.jobs.runner, swarm_jobs.watch.program"]
     subprocess.run(command, cwd=tmp_path, check=True)
 
 

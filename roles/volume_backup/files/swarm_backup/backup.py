@@ -266,3 +266,17 @@ def backup(repository: Repository, lines: list[str], errors: list[str]) -> None:
     report_absent(repository, run.snapshots, present)
     gaps = left_out(repository.config, seconds=120)
     lines += [f"{one.name}: left out: {one.problem}. {one.remedy}" for one in gaps]
+
+
+def back_up_stack(repository: Repository, stack: str) -> list[str]:
+    """Take one snapshot of each volume of a stack, with the databases first. Return errors."""
+    errors: list[str] = []
+    run = Run(repository, [], errors)
+    databases, others = ([one for one in part if one.stack == stack] for part in run.in_order())
+    for volume in databases:
+        run.take(volume, f"{order.BEGAN}={run.began}")
+    if any(volume.tasks for volume in others):
+        run.wait_for_other_nodes(stack)
+    for volume in others:
+        run.take(volume)
+    return errors

@@ -1,6 +1,8 @@
 """Backs up this node's volumes of all stacks, and included host folders, with restic.
 
 usage: swarm-backup backup | drill | prune   a job; `systemctl start swarm-backup@JOB` runs it too
+       swarm-backup due                      starts the backup job, if this hour needs one
+       swarm-backup stack STACK              backs up the volumes of one stack
        swarm-backup restic ARGUMENT...       restic, with the repository and its password
        swarm-backup finish                   runs `after` commands that a killed backup left
        swarm-backup snapshots                the snapshots of all clusters, as JSON
@@ -10,9 +12,11 @@ usage: swarm-backup backup | drill | prune   a job; `systemctl start swarm-backu
                                              JSON with other lists `include` and `exclude`
        swarm-backup remember                 notes what services mount, for when they are stopped
        swarm-backup fetch SNAPSHOT FOLDER    restores one and loads its dump; prints the data's path
+       swarm-backup fetch SNAPSHOT FOLDER VOLUME   the same for a volume that keeps its passwords
        swarm-backup install [create]         tests config.json.new, and makes it the configuration
        swarm-backup substitutes VOLUME ROOT FOLDER   dumps a volume's databases for an archive
        swarm-backup load VOLUME ROOT FOLDER          loads an archive's dump
+       swarm-backup upgrade VOLUME ROOT FOLDER JSON  copies PostgreSQL into another major version
 """
 
 from __future__ import annotations
@@ -28,17 +32,27 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import NoReturn
 
-from . import archives
+from . import archives, copies
 from .dumps import restore
 from .engine import docker
-from .jobs import JOBS, LOCK, alone, clean_up, record, run_job
+from .jobs import (
+    JOBS,
+    LOCK,
+    alone,
+    clean_up,
+    record,
+    record_pace,
+    run_for_stack,
+    run_job,
+    start_if_due,
+)
 from .left_out import left_out
 from .ownership import Access, joined
 from .repository import CAUSES, Repository
 from .system import CONFIG, STATE, BackupError, Json, load, run, write
 from .volumes import remember
 
-FOR_ARCHIVES = ("substitutes", "load")
+WITHOUT_REPOSITORY = ("substitutes", "load", "upgrade")
 
 
 def install(repository: Repository, create: bool) -> None:
@@ -83,6 +97,10 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
     config = repository.config
     if command in JOBS:
         return run_job(command, repository)
+    if command == "due":
+        return start_if_due()
+    if command == "stack":
+        return run_for_stack(repository, arguments[0])
     if command == "finish":
         return clean_up(repository)
     if command == "restic":
@@ -102,19 +120,26 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
         if not found:
             return [f"The repository has no snapshot {arguments[0]}."]
         with alone():
-            print(restore(repository, found[0], Path(arguments[1])))
+            if arguments[2:]:
+                print(copies.fetch_for(repository, found[0], Path(arguments[1]), arguments[2]))
+            else:
+                print(restore(repository, found[0], Path(arguments[1])))
     else:
         install(repository, "create" in arguments)
         repository.claim()
         write(CONFIG, CONFIG.with_suffix(".json.new").read_text("utf-8"))
         since = load(STATE / "backup.status").get("configured", int(time.time()))
-        record("backup", configured=since, max_age=config["max_age"])
+        record("backup", configured=since)
+        record_pace(config)
     return []
 
 
-def serve_archive(command: str, volume: str, root: str, folder: str) -> None:
+def without_repository(command: str, volume: str, root: str, folder: str, *more: str) -> None:
     with alone():
-        if command == "load":
+        if command == "upgrade":
+            new = copies.NewVersion(**json.loads(more[0]))
+            print(copies.upgrade(volume, Path(root), Path(folder), new))
+        elif command == "load":
             archives.load(volume, Path(root), Path(folder))
         else:
             print(json.dumps(asdict(archives.substitutes(volume, Path(root), Path(folder)))))
@@ -122,15 +147,15 @@ def serve_archive(command: str, volume: str, root: str, folder: str) -> None:
 
 def main(command: str = "", *arguments: str) -> int:
     others = ("finish", "restic", "snapshots", "left-out", "remember", "fetch", "install")
-    if command not in (*JOBS, *others, *FOR_ARCHIVES, "claim", "take-over"):
+    if command not in (*JOBS, *others, *WITHOUT_REPOSITORY, "claim", "take-over", "due", "stack"):
         print(__doc__, file=sys.stderr)
         return 2
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, interrupted)
     file = CONFIG.with_suffix(".json.new") if command == "install" else CONFIG
     try:
-        if command in FOR_ARCHIVES:
-            serve_archive(command, *arguments)
+        if command in WITHOUT_REPOSITORY:
+            without_repository(command, *arguments)
             return 0
         config = json.loads(file.read_text("utf-8"))
         LOCK.parent.mkdir(parents=True, exist_ok=True)

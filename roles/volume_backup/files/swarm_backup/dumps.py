@@ -16,7 +16,7 @@ from pathlib import Path
 
 from . import mysql, sqlite
 from .capacity import CapacityError, need_space, reserve, scratch, watched
-from .databases import Database, Server, databases_in
+from .databases import Database, Recipe, Server, databases_in
 from .dialects import dialect_of
 from .engine import docker, stream
 from .loader import Loader, Manifest, remove_loader
@@ -76,6 +76,13 @@ def _copy(entries: Sequence[Path], folder: Path) -> None:
             raise BackupError(errors.strip())
 
 
+def keep_files(database: Database, recipe: Recipe, data: Path, folder: Path) -> None:
+    """Copy the settings in a data directory into a dump's folder."""
+    (folder / KEPT).mkdir()
+    kept = [one for one in data.iterdir() if dialect_of(database.server).is_kept(one)]
+    _copy([one for one in kept if one.name not in recipe.renewed], folder / KEPT)
+
+
 @contextlib.contextmanager
 def dumped(database: Database, root: Path, seconds: float) -> Iterator[Dump]:
     """Yield the dump once it is complete. Raises BackupError, NoDumpError, OSError."""
@@ -99,9 +106,7 @@ def dumped(database: Database, root: Path, seconds: float) -> Iterator[Dump]:
             file.write(recipe.appendix.encode())
         if dialect.LAST_LINE not in tail:
             raise BackupError("the dump ends before its last line.")
-        (folder / KEPT).mkdir()
-        kept = [one for one in data.iterdir() if dialect.is_kept(one)]
-        _copy([one for one in kept if one.name not in recipe.renewed], folder / KEPT)
+        keep_files(database, recipe, data, folder)
         logs = ("--exclude=pg_wal", "--exclude=*bin*.[0-9]*", "--exclude=WiredTiger*[lL]og.*")
         size = int(run(["du", "-sB1", *logs, str(data)], None)[1].partition("\t")[0] or 0)
         manifest = Manifest(database.server, recipe.options, recipe.accounts, size)
@@ -163,13 +168,23 @@ def load_saved(saved: Path, root: Path, volume: str, seconds: float, trial: bool
 
     Raises BackupError, OSError.
     """
-    fields = load(saved / MANIFEST)
-    manifest = Manifest(**{**fields, "server": Server(**fields["server"])})
+    manifest = read_manifest(saved)
     server, passwords = _present(manifest.server, volume)
+    load_into(Loader(server, root, seconds, trial, passwords), manifest, saved)
+
+
+def read_manifest(saved: Path) -> Manifest:
+    fields = load(saved / MANIFEST)
+    return Manifest(**{**fields, "server": Server(**fields["server"])})
+
+
+def load_into(loader: Loader, manifest: Manifest, saved: Path) -> None:
+    """Load the dump in the folder `saved`, and add its settings. Raises BackupError, OSError."""
+    server, root = loader.server, loader.root
     if (data := server.folder(root)).resolve() != server.folder(root.resolve()):
         raise BackupError(f"{server.data} is a symbolic link in this snapshot.")
-    need_space(manifest.size, root, reserve(root) if trial else SPARE_BYTES)
-    Loader(server, root, seconds, trial, passwords).load(manifest, saved)
+    need_space(manifest.size, root, reserve(root) if loader.trial else SPARE_BYTES)
+    loader.load(manifest, saved)
     # Another image may run the server under another user ID.
     owner = data.stat()
     for entry in (saved / KEPT).rglob("*"):

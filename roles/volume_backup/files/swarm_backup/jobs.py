@@ -9,7 +9,8 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from .backup import backup
+from . import pace
+from .backup import back_up_stack, backup
 from .drill import DRILL_VOLUME, drill
 from .dumps import discard
 from .engine import docker
@@ -17,13 +18,14 @@ from .hooks import finish
 from .outside_volumes import STAGING_VOLUME
 from .prune import prune
 from .repository import Repository
-from .system import LOCK_SECONDS, ROOT, STATE, BackupError, load, write
+from .system import LOCK_SECONDS, ROOT, STATE, BackupError, Json, load, run, write
 
 # The node exporter reads this folder, which every host has, also one without backups.
 METRICS = ROOT / "var/local/swarm-backup.prom"
 LOCK = ROOT / "run/swarm-backup.lock"  # the module volume_restore takes it too
 
 JOBS = ("backup", "drill", "prune")
+BACKUP_UNIT = "swarm-backup@backup.service"
 
 
 def record(job: str, **changes: Any) -> None:
@@ -62,7 +64,8 @@ def run_job(job: str, repository: Repository) -> list[str]:
     lines: list[str] = []
     errors: list[str] = []
     with alone():
-        record(job, running=True, started=time.time())
+        started = time.time()
+        record(job, running=True, started=started)
         try:
             if job != "drill" and (problem := repository.claim().value):
                 raise BackupError(problem)
@@ -72,7 +75,31 @@ def run_job(job: str, repository: Repository) -> list[str]:
         print(*lines, sep="\n")
         good = {} if errors else {"succeeded": int(time.time())}
         record(job, running=False, lines=lines, errors=errors, **good)
+        if job == "backup":
+            record_pace(repository.config, time.time() - started)
     return errors
+
+
+def record_pace(config: Json, *seconds: float) -> None:
+    """Note a backup's duration, and what follows for the next one."""
+    durations = [*load(STATE / "backup.status").get("durations", ()), *seconds][-2:]
+    hours = pace.period(durations) if pace.is_hourly(config) else 0
+    record("backup", durations=durations, hours=hours, max_age=pace.max_age(config, durations))
+
+
+def start_if_due() -> list[str]:
+    """Start the backup's unit, unless the backups are too slow for this hour. Return errors."""
+    if not pace.is_due(load(STATE / "backup.status"), time.time()):
+        return []
+    code, _output, errors = run(["systemctl", "start", "--no-block", BACKUP_UNIT], 60)
+    return [] if code == 0 else [errors]
+
+
+def run_for_stack(repository: Repository, stack: str) -> list[str]:
+    """Back up one stack's volumes. The node's status stays that of its last whole backup."""
+    with alone():
+        problem = repository.claim().value
+        return [problem] if problem else back_up_stack(repository, stack)
 
 
 def clean_up(repository: Repository) -> list[str]:

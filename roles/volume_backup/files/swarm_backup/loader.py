@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import os
 import re
 import secrets
 import threading
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -43,7 +44,7 @@ class Loader:
     """A server whose volume is the folder `root`. It gets `seconds` to start and to stop.
 
     A `trial` only shows that a dump loads, so it gives way to the applications. `passwords` are
-    those that the service knows.
+    those that the service knows. `logins`, from the dialect, replace those of the dump.
     """
 
     server: Server
@@ -51,6 +52,7 @@ class Loader:
     seconds: float
     trial: bool
     passwords: Sequence[str] = field(default=(), repr=False)
+    logins: bytes | None = field(default=None, repr=False)
 
     def load(self, manifest: Manifest, folder: Path) -> None:
         """Let the image create a server, load the dump in `folder`, and stop the server.
@@ -86,21 +88,42 @@ class Loader:
         self._wait(dialect.READY, login)
         upgrade: list[str] = []
         if server.program == POSTGRES:
-            script = postgres.script(dump, manifest.accounts)
+            script = postgres.script(dump, manifest.accounts, self.logins is not None)
         elif server.program == MONGODB:
             script = mongodb.script(dump)
         else:
             version = output_of(LOADER, mysql.VERSION, login)
             script = mysql.script(dump, version, self.passwords)
             upgrade = mysql.upgrade_options(dump, version)
-        with _fed(pipe, script):
-            command = ["sh", "-c", 'exec "$@" <"$0" >/dev/null', MOUNTED, *dialect.CLIENT]
-            output_of(LOADER, command, login, LOAD_SECONDS)
+        runs: list[tuple[Sequence[str], Iterable[bytes]]]
+        if server.program == MONGODB and self.logins is not None:
+            runs = [(mongodb.WITHOUT_LOGINS, script), (dialect.CLIENT, [self.logins])]
+        else:  # the dump changes the passwords, so a second client could not log in
+            runs = [(dialect.CLIENT, itertools.chain(script, [self.logins or b""]))]
+        for client, pieces in runs:
+            with _fed(pipe, pieces):
+                command = ["sh", "-c", 'exec "$@" <"$0" >/dev/null', MOUNTED, *client]
+                output_of(LOADER, command, login, LOAD_SECONDS)
         self._stop()
         if upgrade:
             self._start([*options, *upgrade], variables, pipe)
             self._wait(mysql.ACCEPTS, {})
             self._stop()
+
+    @contextlib.contextmanager
+    def serving(self, options: Sequence[str]) -> Iterator[None]:
+        """Run PostgreSQL on the loaded data, with its own settings. Raises BackupError."""
+        server = self.server
+        try:
+            # The service may mount its certificate from elsewhere.
+            self._start(
+                [*options, *postgres.start_options(server), "--ssl=off"], server.environment
+            )
+            self._wait_until(lambda: postgres.is_ready(server.folder(self.root)))
+            yield
+            self._stop()
+        finally:
+            remove_loader()
 
     def _image(self) -> str:
         """Return a name of the server's image. A new node pulls it."""
@@ -115,7 +138,9 @@ class Loader:
             )
         return names[-1]
 
-    def _start(self, options: Sequence[str], variables: Mapping[str, str], pipe: Path) -> None:
+    def _start(
+        self, options: Sequence[str], variables: Mapping[str, str], pipe: Path | None = None
+    ) -> None:
         server = self.server
         image = self._image()
         remove_loader()
@@ -128,7 +153,10 @@ class Loader:
             "Healthcheck": {"Test": ["NONE"]},
             "HostConfig": {
                 "NetworkMode": "none",
-                "Binds": [f"{self.root}:{server.target}", f"{pipe}:{MOUNTED}:ro"],
+                "Binds": [
+                    f"{self.root}:{server.target}",
+                    *([f"{pipe}:{MOUNTED}:ro"] if pipe else []),
+                ],
                 # The dump already has what an image's own scripts would create.
                 "Tmpfs": {"/docker-entrypoint-initdb.d": ""},
                 "SecurityOpt": ["label=disable"],
@@ -142,10 +170,13 @@ class Loader:
         docker("POST", f"/containers/{LOADER}/start")
 
     def _wait(self, ready: Sequence[str], login: Mapping[str, str]) -> None:
+        self._wait_until(lambda: output_of(LOADER, ready, login) == "1")
+
+    def _wait_until(self, is_ready: Callable[[], bool]) -> None:
         end = time.monotonic() + self.seconds
         while True:
-            with contextlib.suppress(BackupError):
-                if output_of(LOADER, ready, login) == "1":
+            with contextlib.suppress(BackupError, FileNotFoundError):
+                if is_ready():
                     return
             if not _state("Running") or time.monotonic() > end:
                 raise BackupError(f"the server does not start: {_last_words()}")

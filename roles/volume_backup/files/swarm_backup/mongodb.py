@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from .databases import BLOCK, Database, NoDumpError, Recipe, Server
-from .engine import output_of
+from .engine import output_of, stream
 from .system import BackupError
 
 FILE = "dump.archive"
@@ -24,6 +24,7 @@ LAST_START = (
 READY = ("sh", "-c", 'mongoexport "$@" >/dev/null && echo 1', "sh", *LAST_START)
 # A document may be older than its collection's validator.
 CLIENT = ("mongorestore", "--archive", "--stopOnError", "--bypassDocumentValidation")
+WITHOUT_LOGINS = (*CLIENT, "--nsExclude=admin.*")
 # The tools read a password from standard input, where no list of processes shows it.
 WITH_PASSWORD = ("sh", "-c", 'printf "%s\\n" "$MONGO_PASSWORD" | "$@"', "sh")
 NEEDS_ROOT = (
@@ -72,6 +73,11 @@ def recipe(database: Database, _data: Path, /) -> Recipe:
     options = [option for option, is_set in layout.items() if is_set]
     command = [*WITH_PASSWORD, "mongodump", *connection, "--archive"]
     return Recipe(command, login, options, {}, remedy=NEEDS_ROOT)
+
+
+def logins(database: Database, recipe: Recipe) -> bytes:
+    """Return a dump of only the accounts."""
+    return b"".join(stream(database.container, [*recipe.command, "--db=admin"], recipe.login, 300))
 
 
 def start_options(server: Server) -> list[str]:

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
 from .databases import BLOCK, Database, Recipe, Server, without_rows
-from .engine import output_of
+from .engine import output_of, stream
 from .system import BackupError
 
 
@@ -109,6 +109,23 @@ def recipe(database: Database, data: Path) -> Recipe:
     renewed = [".my-healthcheck.cnf"]
     remedy = f"Root cannot log in, so {user} made this dump. {NEEDS_ROOT}"
     return Recipe([*command, *names], login, options, accounts, appendix, renewed, remedy)
+
+
+def logins(database: Database, recipe: Recipe) -> bytes:
+    """Return the statements that give another server's dump the accounts of this one."""
+    if recipe.accounts:
+        return recipe.appendix.encode()
+    query = [*_QUERY, "--user=root", "-e", "SELECT @@version; SHOW TABLES FROM mysql"]
+    version, *tables = output_of(database.container, query, recipe.login).splitlines()
+    table = "global_priv" if "global_priv" in tables else "user"
+    command = [
+        *_program("mariadb-dump", "mysqldump"),
+        *("--user=root", "--compact", "--no-create-info", "--hex-blob", "--no-tablespaces"),
+        *(() if "MariaDB" in version else ("--set-gtid-purged=OFF",)),
+        *("mysql", table),
+    ]
+    rows = b"".join(stream(database.container, command, recipe.login, 300))
+    return f"\nUSE mysql; DELETE FROM {table};\n".encode() + rows
 
 
 def start_options(server: Server) -> list[str]:

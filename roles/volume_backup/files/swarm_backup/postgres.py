@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -25,6 +26,28 @@ SELECT line FROM (
     ('shared_preload_libraries', 'max_locks_per_transaction', 'cron.database_name')
 ) AS facts (place, line) ORDER BY place
 """
+PASSWORDS = """
+SELECT format('UPDATE pg_catalog.pg_authid SET rolpassword = %L WHERE rolname = %L;',
+  rolpassword, rolname) FROM pg_authid WHERE rolpassword IS NOT NULL
+"""
+DATABASES = "SELECT json_agg(datname) FROM pg_database WHERE datallowconn"
+# A dump may change the order of inherited columns, and a new extension has other rows.
+CHECKSUMS = r"""
+SELECT format(
+  $$SELECT json_build_array(%L::text, count(*),
+    sum(('x' || left(md5(ROW(%s)::text), 15))::bit(60)::bigint)) FROM ONLY %s$$,
+  c.oid::regclass,
+  (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attname) FROM pg_attribute
+   WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped),
+  c.oid::regclass)
+FROM pg_class c WHERE relkind = 'r' AND relpersistence <> 't' AND c.oid >= 16384 AND NOT EXISTS (
+  SELECT FROM pg_depend WHERE (classid, objid, deptype) = (c.tableoid, c.oid, 'e'))
+\gexec
+"""
+SAME_TEXT = (
+    "-c search_path=pg_catalog -c extra_float_digits=0 -c timezone=UTC -c datestyle=ISO "
+    "-c intervalstyle=postgres -c bytea_output=hex -c statement_timeout=0"
+)
 SERVERS_OWN = re.compile(
     r"base|global|log|pg_[a-z_]+|PG_VERSION|postmaster\..*|current_logfiles|backup_.*|lost\+found"
 )
@@ -51,10 +74,22 @@ def is_kept(entry: Path) -> bool:
     return not SERVERS_OWN.fullmatch(entry.name)
 
 
+def _lock_file(data: Path) -> list[str]:
+    return (data / "postmaster.pid").read_text("utf-8").splitlines()
+
+
+def address(data: Path) -> dict[str, str]:
+    """Return the variables that lead a client to the server of a data directory."""
+    return dict(zip(("PGPORT", "PGHOST"), _lock_file(data)[3:5]))
+
+
+def is_ready(data: Path) -> bool:
+    return [line.strip() for line in _lock_file(data)[7:]] == ["ready"]
+
+
 def recipe(database: Database, data: Path) -> Recipe:
     """Raises BackupError if no superuser can log in."""
-    running = (data / "postmaster.pid").read_text("utf-8").splitlines()
-    login = dict(zip(("PGPORT", "PGHOST"), running[3:5]))
+    login = address(data)
     if password := database.setting("POSTGRES_PASSWORD"):
         login["PGPASSWORD"] = password
     problems = []
@@ -69,6 +104,35 @@ def recipe(database: Database, data: Path) -> Recipe:
         command = ["pg_dumpall", "--no-password", "--quote-all-identifiers"]
         return Recipe(command, login, options, {"POSTGRES_USER": first})
     raise BackupError(f"POSTGRES_USER cannot log in as a superuser: {problems[0]}")
+
+
+def logins(database: Database, recipe: Recipe) -> bytes:
+    """Return the statements that give another server's dump the passwords of this one.
+
+    They fail if that dump lacks the user or the database that this server's clients expect.
+    """
+    passwords = output_of(database.container, [*CLIENT, "-c", PASSWORDS], recipe.login)
+    user = recipe.login["PGUSER"].replace("'", "''")
+    name = database.setting("POSTGRES_DB").replace("'", "''") or user
+    return f"""
+SELECT pg_catalog.pg_has_role('{user}', 'USAGE'), pg_catalog.pg_database_size('{name}');
+UPDATE pg_catalog.pg_subscription SET subconninfo = '';
+UPDATE pg_catalog.pg_authid SET rolpassword = NULL;
+{passwords}
+""".encode()
+
+
+def tables(container: str, login: Mapping[str, str]) -> set[tuple[str, str]]:
+    """Return each table's name with its number of rows and their checksum."""
+    names = json.loads(output_of(container, [*CLIENT, "-c", DATABASES], login))
+    client = ["sh", "-c", 'printf %s "$0" | "$@"', CHECKSUMS, *CLIENT[:-2]]
+    result = set()
+    for name in names:
+        variables = {**login, "PGDATABASE": name, "PGOPTIONS": SAME_TEXT}
+        for line in output_of(container, client, variables, 86400).splitlines():
+            table, *rows = json.loads(line)
+            result.add((f"{name}.{table}", str(rows)))
+    return result
 
 
 def control_file(data: Path) -> bytes:
@@ -114,8 +178,8 @@ def schema(dump: Path) -> Iterator[bytes]:
     return (line for line in without_rows(dump, ROWS, b"\n\\.\n") if not VARYING.match(line))
 
 
-def script(dump: Path, accounts: Mapping[str, str]) -> Iterator[bytes]:
-    """Yield a dump with the changes that let it load without any error."""
+def script(dump: Path, accounts: Mapping[str, str], is_copy: bool = False) -> Iterator[bytes]:
+    """Yield a dump with the changes that let it load. A copy gets no logins of foreign servers."""
     name = accounts["POSTGRES_USER"].replace('"', '""')
     existing = f'CREATE ROLE "{name}";\n'.encode()
     steps, last = loadable.Steps(), None
@@ -127,6 +191,7 @@ def script(dump: Path, accounts: Mapping[str, str]) -> Iterator[bytes]:
                 statements.append("SET row_security = on")
             if is_code and line == b"-- PostgreSQL database dump complete\n":
                 statements += steps.after()
+                statements += ["DELETE FROM pg_catalog.pg_user_mapping"] if is_copy else []
             yield from (f"{one};\n".encode() for one in statements)
             if not (is_code and line == existing):
                 yield line

@@ -1,14 +1,15 @@
-"""pgcluster member | etcd | check, or one of COMMANDS with JSON on standard input and output."""
+"""pgcluster member | etcd | check | dump, or one of COMMANDS with JSON as input and output."""
 
 from __future__ import annotations
 
 import json
 import os
+import signal
 import sys
 import threading
 from dataclasses import asdict
 
-from . import directory, etcd, member, ownership, parameters, repository
+from . import directory, etcd, export, member, ownership, parameters, repository
 from .commands import COMMANDS, Request
 from .settings import Settings
 from .system import ClusterError, OtherMemberError, log
@@ -35,6 +36,10 @@ def main(command: str) -> int:
                 repository.check(settings)
             if settings.repository:
                 ownership.check_not_origin(settings)
+        case "dump":
+            signal.signal(signal.SIGTERM, lambda number, _frame: sys.exit(128 + number))
+            request = Request(**json.load(sys.stdin))
+            export.export(Settings.read(), request.database, request.time)
         case name if name in COMMANDS:
             text = sys.stdin.buffer.readline() if name == "load" else sys.stdin.buffer.read()
             request = Request(**json.loads(text or "{}"))

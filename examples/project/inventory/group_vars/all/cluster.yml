@@ -21,7 +21,7 @@ project_name: shop
 # monitoring_env: {DOMAIN: "{{ domain }}"}
 # map_env: {DOMAIN: "{{ domain }}"}
 
-# Send the result of each release to a webhook, Slack or ntfy.
+# Send the result of each release, and news of a dead site or a failed backup, to a webhook, Slack or ntfy.
 # notifications:
 #   - slack: "{{ vault_slack_webhook }}"
 

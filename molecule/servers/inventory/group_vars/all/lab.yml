@@ -6,5 +6,6 @@ lab_memory: 2500
 lab_containers:
   - debian-patroni:17
   - debian-redis:8.0
+  - library/postgres:17
 # After a power loss, one slow processor starts all containers at once.
 swarm_heartbeat_period: 20

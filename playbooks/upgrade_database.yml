@@ -1,0 +1,74 @@
+---
+# ansible-playbook playbooks/upgrade_database.yml -e service=db [-e stack=shop]: copies a PostgreSQL service's data into
+# the major version that the stack file names, and releases that file. If it is interrupted, run it again.
+- name: Run preflight
+  ansible.builtin.import_playbook: preflight.yml
+  vars:
+    preflight_operation: upgrade_database
+    preflight_cluster: true
+
+- name: Upgrade the database
+  hosts: swarm_primary
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  vars:
+    __database: "{{ __stack }}_{{ service }}"
+    __node: "{{ __cluster.by_hostname[__located.hostname] }}"
+    __services: "{{ __located.clients + [__database] }}"
+  module_defaults:
+    monsterstack.swarm._database_upgrade:
+      stack: "{{ __stack }}"
+      service: "{{ service }}"
+  tasks:
+    - name: Find the service
+      monsterstack.swarm._database_upgrade:
+        state: located
+        document: "{{ __compose_draft }}"
+      register: __located
+
+    - name: Check that the release would pass
+      monsterstack.swarm._upgrade_release:
+        trial: true
+      when: not __located.is_interrupted
+
+    - name: Lock the stack
+      monsterstack.swarm._stack_lock:
+        stack: "{{ __stack }}"
+        state: taken
+        wait: "{{ __lock_wait }}"
+
+    - name: Check the versions and the disk
+      monsterstack.swarm._database_upgrade:
+        state: planned
+        earlier: "{{ __located }}"
+      delegate_to: "{{ __node }}"
+      register: __planned
+
+    - name: Print the plan
+      monsterstack.swarm.say:
+        lines: "{{ __planned.lines }}"
+
+    - name: Copy the data
+      ansible.builtin.include_tasks: tasks/database_upgrade.yml
+      when: __planned.volumes | length > 0
+
+    - name: Give the service its new image
+      monsterstack.swarm._database_upgrade:
+        state: switched
+        earlier: "{{ __planned }}"
+
+    - name: Start the services
+      monsterstack.swarm._volume_services:
+        state: started
+        services: "{{ __services }}"
+        first: ["{{ __database }}"]
+
+    - name: Unlock the stack
+      monsterstack.swarm._stack_lock:
+        stack: "{{ __stack }}"
+        state: released
+
+    - name: Release the stack file
+      monsterstack.swarm._upgrade_release:
+      when: not ansible_check_mode

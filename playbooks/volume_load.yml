@@ -1,0 +1,116 @@
+---
+# ansible-playbook playbooks/volume_load.yml -e stack=shop-staging [-e snapshot=now]: replaces an instance's data with
+# that of its original stack, which is only read. If it is interrupted, run it again.
+- name: Run preflight
+  ansible.builtin.import_playbook: preflight.yml
+  vars:
+    preflight_operation: volume_load
+    preflight_cluster: true
+    preflight_lock: cluster
+
+- name: Load production's data
+  hosts: managers:~(managers|workers)$
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  vars_files: [vars/common.yml]
+  vars:
+    __own: "{{ __plan.hosts[inventory_hostname] | default([]) }}"
+    __original: "{{ lookup('monsterstack.swarm._stack_file', __stack, folder=true) | basename }}"
+  tasks:
+    - name: Leave out hosts that are not in the cluster
+      ansible.builtin.meta: end_host
+      when: inventory_hostname not in __present
+
+    - name: Back production up
+      monsterstack.swarm._volume_backup:
+        command: stack
+        stack: "{{ __original }}"
+      when: snapshot | default('') == 'now'
+
+    - name: Find each node's volumes
+      monsterstack.swarm._volume_restore:
+        state: found
+      register: __found
+
+    - name: List the snapshots, and the services that mount volumes
+      monsterstack.swarm._volume_backup_info:
+      register: __listed
+      delegate_to: "{{ preflight_plan.primary }}"
+      run_once: true
+
+    - name: List the databases of the stack postgres
+      monsterstack.swarm._pgcluster:
+        command: status
+      register: __postgres
+      when: __inputs.databases | length > 0
+
+    - name: Decide what is loaded where
+      ansible.builtin.set_fact:
+        __plan: "{{ __origin | monsterstack.swarm._load_plan(__request, __listed.volumes,
+          dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'preflight_host'))),
+          dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, '__found'))), __listed.snapshots) }}"
+      run_once: true
+      vars:
+        __origin:
+          stack: "{{ __original }}"
+          keys: "{{ __inputs.databases | list }}"
+          existing: "{{ ansible_play_hosts | map('extract', hostvars, '__postgres') | map(attribute='status.database_names', default=[])
+            | select | flatten | unique | list }}"
+        __request:
+          stack: "{{ __stack }}"
+          stamp: ""
+          volume: "{{ volume | default('') | string }}"
+          snapshot: "{{ snapshot | default('') | string }}"
+          again: "{{ again | default(false) | bool }}"
+          from_cluster: "{{ from_cluster | default('') | string }}"
+          founded: "{{ __listed.founded }}"
+          cluster: "{{ __listed.cluster | default('') }}"
+          joined: "{{ __listed.joined | default(0) }}"
+          active: "{{ __listed.active[__stack] | default({}) }}"
+
+    - name: Print the plan
+      monsterstack.swarm.say:
+        lines: "{{ __plan.errors or __plan.lines }}"
+        refuse: "{{ __plan.errors | length > 0 }}"
+      run_once: true
+
+    # The databases come first, because a repeated run finds out from the volumes whether it is needed.
+    - name: Drop the copies that earlier loads have kept
+      ansible.builtin.include_tasks: tasks/postgres_command.yml
+      vars:
+        __postgres_command: drop
+        __postgres_request: {database: "{{ __copy }}"}
+      loop: "{{ __plan.outdated if inventory_hostname == preflight_plan.primary else [] }}"
+      loop_control: {loop_var: __copy}
+
+    - name: Copy the databases of the stack postgres
+      ansible.builtin.include_tasks: tasks/postgres_command.yml
+      vars:
+        __postgres_command: restore
+      loop: "{{ __plan.databases if inventory_hostname == preflight_plan.primary else [] }}"
+      loop_control: {loop_var: __postgres_request, label: "{{ __postgres_request.database }}"}
+
+    - name: Replace the volumes' data
+      when: __plan.hosts | length > 0
+      block:
+        - name: Stop the services and exchange the data
+          ansible.builtin.import_tasks: tasks/volumes_replace.yml
+          vars:
+            preflight_recovers: true
+      always:
+        - name: Remove the scratch volumes
+          monsterstack.swarm._volume_restore:
+            state: discarded
+            volumes: "{{ __own }}"
+            refresh: "{{ __plan.remote }}"
+          when: __own | length > 0 or __plan.remote | length > 0
+
+    - name: Start the services and unlock the cluster
+      ansible.builtin.import_tasks: tasks/volumes_resume.yml
+
+    - name: Print the result
+      monsterstack.swarm.say:
+        lines: "{{ __stack }} has the data of {{ __original }}."
+      run_once: true
+      when: not ansible_check_mode

@@ -1,0 +1,126 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _rehearsal_return
+short_description: "[PRIVATE] Try production's images in an instance, and return to its own"
+description:
+  - Runs on a manager. Returns the C(rehearsal) for result.json, and the lines of its C(result).
+extends_documentation_fragment:
+  - monsterstack.swarm.private
+  - monsterstack.swarm.engine
+options:
+  stack:
+    description: The instance.
+    type: str
+    required: true
+  original:
+    description: The stack whose images are tried.
+    type: str
+    required: true
+  seconds:
+    description: The duration of each job and service in the instance's release.
+    type: dict
+    required: true
+  lock_owner:
+    description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
+    type: dict
+"""
+
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
+
+import time
+from collections.abc import Callable, Mapping
+from contextlib import closing
+from dataclasses import asdict
+from functools import partial
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.diagnostics import rehearsal
+from ..module_utils.diagnostics.rehearsal import Rehearsal
+from ..module_utils.edge.route_requests import Client
+from ..module_utils.edge.route_site import Site
+from ..module_utils.engine import progress
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.engine.specs import update
+from ..module_utils.model.api import Api
+from ..module_utils.records.store import look_at_releases
+from ..module_utils.records.stored import current_record
+from ..module_utils.rollout import time_limits
+from ..module_utils.rollout.route_result import RouteResult
+from ..module_utils.rollout.verdict import Watch
+from ..module_utils.rollout.waiting import Wait
+
+
+def with_image(image: str, spec: Api) -> dict[str, Any]:
+    template = spec["TaskTemplate"]
+    container = {**template["ContainerSpec"], "Image": image}
+    return {**spec, "TaskTemplate": {**template, "ContainerSpec": container}}
+
+
+def switch(
+    engine: Engine, stack: str, images: Mapping[str, str], keep: Callable[[], None]
+) -> list[str]:
+    """Give services these images, and return a line for each that does not converge."""
+    services = {name: engine.get(f"/services/{stack}_{name}") for name in images}
+    before = {name: service["Version"]["Index"] for name, service in services.items()}
+    for name, image in images.items():
+        update(engine, f"/services/{services[name]['ID']}", partial(with_image, image))
+    seconds = time_limits.restart_seconds(services.values(), len(engine.get("/nodes")))
+    report = Wait(engine, Watch(stack, before, list(images), time.time()), seconds, keep).run()
+    return [report.summary(name) for name in report.unconverged]
+
+
+def responses(engine: Engine, stack: str) -> list[RouteResult]:
+    site = Site.read(engine)
+    with closing(Client(engine, None)) as client:
+        return client.request_all(site, [route for route in site.routes if route.stack == stack])
+
+
+def run(engine: Engine, params: Api) -> Rehearsal:
+    stack, keep = params["stack"], Renewal(engine, params["lock_owner"]).keep
+    records, _ids, production = look_at_releases(engine, params["original"])
+    if not (current := current_record(records)):
+        raise EngineError(404, f"the stack {params['original']} runs no release.")
+    staging = look_at_releases(engine, stack)[2]
+    jobs = {name: seconds for name, seconds in params["seconds"].items() if name not in staging}
+    if not (images := rehearsal.production_images(staging, production)):
+        return Rehearsal(current["number"], jobs, None, has_other_images=False)
+    new = responses(engine, stack)
+    try:
+        progress.event(f"trying production's images in {', '.join(images)}")
+        failed = switch(engine, stack, images, keep)
+        # After a failed start, Swarm may have rolled back, and the new images would respond.
+        old = [] if failed else responses(engine, stack)
+    finally:
+        progress.event("returning to the new images")
+        for line in switch(engine, stack, {name: staging[name]["image"] for name in images}, keep):
+            progress.event(line)
+    return rehearsal.judged(current["number"], jobs, failed, new, old)
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "stack": {"type": "str", "required": True},
+            "original": {"type": "str", "required": True},
+            "seconds": {"type": "dict", "required": True},
+            "lock_owner": {"type": "dict"},
+            **ENGINE_OPTIONS,
+        }
+    )
+    try:
+        result = run(Engine(module.params["docker_host"]), module.params)
+    except (EngineError, LockLostError) as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=True, rehearsal=asdict(result), result=result.lines())
+
+
+if __name__ == "__main__":
+    main()

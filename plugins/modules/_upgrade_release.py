@@ -1,0 +1,19 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _upgrade_release
+short_description: "[PRIVATE] Release a stack's files after a database's major upgrade"
+extends_documentation_fragment:
+  - monsterstack.swarm.private
+options:
+  trial:
+    description: Only find out whether that release would pass, before the data is copied.
+    type: bool
+    default: false
+"""
+
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

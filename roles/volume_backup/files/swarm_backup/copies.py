@@ -1,0 +1,114 @@
+"""Load a dump into a server that is not its own: staging's, or a newer major version's."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from . import postgres
+from .archives import SECONDS
+from .databases import POSTGRES, Database, Server, databases_in
+from .dialects import dialect_of
+from .dumps import (
+    KEPT,
+    discard,
+    dumped,
+    keep_files,
+    load_into,
+    read_manifest,
+    restore,
+    running_database,
+)
+from .engine import docker
+from .loader import LOADER, Loader
+from .repository import Repository, Snapshot
+from .system import BackupError
+
+
+@dataclass(frozen=True)
+class NewVersion:
+    """The image of the new server, where it mounts the volume, and its data directory."""
+
+    image: str
+    target: str
+    data: str
+
+
+def fetch_for(repository: Repository, snapshot: Snapshot, folder: Path, volume: str) -> Path:
+    """Fetch another stack's snapshot for a volume. A database keeps its logins and its settings.
+
+    Return the root of the new data. Raises BackupError, OSError.
+    """
+    own = databases_in(volume)
+    if not snapshot.dump:
+        if own:
+            raise BackupError("its backup has no dump, and its files have production's passwords.")
+        return restore(repository, snapshot, folder)
+    if not (database := next((one for one in own if one.running), None)):
+        raise BackupError("its database must run, so that it keeps its passwords. Start the stack.")
+    server, dialect = database.server, dialect_of(database.server)
+    data = server.folder(_mounted_root(database))
+    recipe = dialect.recipe(database, data)
+    discard()
+    repository.fetch(snapshot, folder)
+    saved = folder / snapshot.dump.lstrip("/")
+    manifest = read_manifest(saved)
+    if dialect_of(manifest.server) is not dialect:
+        raise BackupError(f"production runs {manifest.server.program}, and not {server.program}.")
+    if bool(manifest.accounts) != bool(recipe.accounts):
+        raise BackupError("only one of the two stacks knows root's password. Give it to both.")
+    if server.program != POSTGRES:
+        manifest = replace(manifest, accounts=recipe.accounts)
+    shutil.rmtree(saved / KEPT)
+    keep_files(database, recipe, data, saved)
+    root = _empty_volume(folder / "loaded", server, data)
+    seconds, logins = repository.config["hook_timeout"], dialect.logins(database, recipe)
+    load_into(Loader(server, root, seconds, trial=False, logins=logins), manifest, saved)
+    return root
+
+
+def upgrade(volume: str, present: Path, folder: Path, new: NewVersion) -> Path:
+    """Copy the running PostgreSQL in `present` into a new server, and compare all rows.
+
+    Return the root of the new data. Raises BackupError, OSError.
+    """
+    database = running_database(volume, present)
+    if not database or database.server.program != POSTGRES:
+        raise BackupError("no PostgreSQL runs on it that a dump can copy.")
+    old, data = database.server, database.server.folder(present)
+    variables = {**old.environment, "PGDATA": new.data}
+    server = replace(old, images=[new.image], target=new.target, data=new.data)
+    server = replace(server, environment=variables)
+    loader = Loader(server, _empty_volume(folder / "root", server, data), SECONDS, trial=False)
+    with dumped(database, present, SECONDS) as dump:
+        load_into(loader, dump.manifest, dump.folder)
+        options = dump.manifest.options
+    login = postgres.recipe(database, data).login
+    with loader.serving(options):
+        copied = postgres.tables(LOADER, {**login, **postgres.address(server.folder(loader.root))})
+    # The old server is read last, so a write during the copy shows too.
+    if different := sorted(
+        {name for name, _rows in copied ^ postgres.tables(database.container, login)}
+    ):
+        raise BackupError(
+            f"the copy differs in {', '.join(different[:5])}. Stop any client outside the stack."
+        )
+    return loader.root
+
+
+def _mounted_root(database: Database) -> Path:
+    mounts = docker("GET", f"/containers/{database.container}/json")["Mounts"]
+    by_target = {os.path.normpath(mount["Destination"]): mount["Source"] for mount in mounts}
+    return Path(by_target[database.server.target])
+
+
+def _empty_volume(root: Path, server: Server, like: Path) -> Path:
+    """Create the folders down to a server's data directory, for the owner of the one `like`."""
+    status, inner = like.stat(), server.folder(root).relative_to(root)
+    for folder in reversed([inner, *inner.parents]):
+        (root / folder).mkdir()
+        os.chown(root / folder, status.st_uid, status.st_gid)
+        (root / folder).chmod(status.st_mode if folder == inner else 0o755)
+    return root

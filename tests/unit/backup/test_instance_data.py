@@ -1,0 +1,133 @@
+"""Staging gets the data that production has at the same place, and production is never written."""
+
+import pytest
+
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import (
+    instance_data,
+    restores,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.instance_data import Origin
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.snapshot_choice import (
+    Source,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import rehearsal
+from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.refusals import (
+    Asked,
+    Stack,
+    refusals,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.route_result import (
+    RouteResult,
+    State,
+)
+
+NODE = {
+    "ID": "n1",
+    "Spec": {"Availability": "active", "Role": "manager", "Labels": {}},
+    "Status": {"State": "ready"},
+    "Description": {"Hostname": "m1"},
+}
+NFS = {"Options": {"type": "nfs", "o": "addr=192.0.2.1", "device": ":/media"}}
+ORIGIN = Origin(
+    "shop", ["main"], ["shop_main", "test_main", "test_main~20270101", "test_main~incoming"]
+)
+
+
+def service(stack, source, options):
+    kind = "bind" if source.startswith("/") else "volume"
+    mount = {"Type": kind, "Source": source, "Target": "/media", "VolumeOptions": options}
+    spec = {
+        "Name": f"{stack}_web",
+        "Labels": {restores.STACK: stack},
+        "Mode": {"Replicated": {"Replicas": 1}},
+        "TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}},
+    }
+    return {"ID": stack, "Spec": spec}
+
+
+def plan(live, test, driver=None, restored=None, origin=ORIGIN, **more):
+    options = {"DriverConfig": driver} if driver else {}
+    services = [service("shop", live, options), service("test", test, options)]
+    volumes = restores.mounted(services, [], [NODE])
+    sources = [Source(f"{at}", live, "m1", at, at, stack="shop", cluster="c") for at in (60, 7200)]
+    found = {test: {"used": 1, "containers": [], "restored": restored}}
+    request = restores.Request("test", "", cluster="c", **more)
+    nodes = [restores.Node("m1", "m1", "n1", found)]
+    return instance_data.plan(origin, request, volumes, nodes, sources)
+
+
+@pytest.mark.parametrize("names", [("shop_media", "test_media"), ("/srv/shop", "/srv/test")])
+def test_a_volume_gets_the_snapshot_of_its_twin_and_the_database_the_same_moment(names):
+    result = plan(*names, snapshot="1970-01-01T01")
+    ((entry,),) = result.hosts.values()
+    assert (entry["name"], entry["source"], entry["is_copy"]) == (names[1], "60", True)
+    assert (result.stop, result.outdated) == (["test_web"], ["test_main~20270101"])
+    assert result.databases == [
+        {"database": "test_main", "from_database": "shop_main", "time": "1970-01-01T00:01:00"}
+    ]
+
+
+@pytest.mark.parametrize(
+    "mounts",
+    [("media", "media"), ("/srv/shop", "/srv/shop/test"), ("shop_media", "test_media", NFS)],
+    ids=["one volume", "inside production's folder", "one export"],
+)
+def test_data_that_production_reaches_is_never_replaced(mounts):
+    result = plan(*mounts, origin=Origin("shop"))
+    assert (result.hosts, result.stop) == ({}, [])
+    assert "another stack uses it" in result.errors[0]
+
+
+@pytest.mark.parametrize(("again", "changes"), [(False, False), (True, True)])
+def test_a_repeated_load_changes_nothing(again, changes):
+    mark = {"source": "7200", "time": 9000}
+    result = plan("shop_media", "test_media", restored=mark, again=again)
+    assert (bool(result.hosts), bool(result.databases), result.errors) == (changes, changes, [])
+
+
+@pytest.mark.parametrize("operation", ["volume_load", "rehearse"])
+def test_only_an_instance_can_get_the_data(operation):
+    def rejections(name):
+        return refusals(operation, Asked({}, Stack(name), instances={"shop-staging": "shop"}))
+
+    assert rejections("shop-staging") == []
+    assert "-e stack=shop-staging" in rejections("shop")[0]
+    assert "add_staging.yml" in rejections("blog")[0]
+
+
+OK, FAILS = (State.OK, 200), (State.SERVER_ERROR, 500)
+LOGIN, UNSEEN = (State.FORBIDDEN, 403), (State.UNCHECKED, 0)
+
+
+@pytest.mark.parametrize(
+    ("failed", "new", "old", "verdict"),
+    [
+        ([], [OK], [OK], True),
+        ([], [LOGIN], [LOGIN], True),
+        ([], [OK], [FAILS], False),
+        ([], [FAILS], [FAILS], False),
+        ([], [OK], [LOGIN], False),
+        (["web: rolled_back"], [OK], [], False),
+        ([], [OK, OK], [OK, UNSEEN], None),
+        ([], [], [], None),
+    ],
+)
+def test_a_rollback_is_promised_only_if_every_route_responds(failed, new, old, verdict):
+    def results(responses):
+        return [RouteResult("test", "web", f"/{n}", *one) for n, one in enumerate(responses)]
+
+    result = rehearsal.judged(12, {"migrate": 40.6}, failed, results(new), results(old))
+    assert result.can_roll_back is verdict
+    good = "The migration takes 41 s. Release 12 still works after it, so you can roll back."
+    assert (result.lines()[-1] == good) == (verdict is True)
+
+
+def test_a_rehearsal_gives_no_database_an_older_image():
+    def running(web, database):
+        return {
+            "web": {"image": web, "mode": "replicated", "has_data": True},
+            "db": {"image": database, "mode": "replicated", "has_data": True},
+        }
+
+    new, old = running("web:2", "postgres:18"), running("web:1", "postgres:17")
+    assert rehearsal.production_images(new, old) == {"web": "web:1"}
