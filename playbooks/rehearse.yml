@@ -15,6 +15,8 @@
   tasks:
     - name: Load production's data, and release
       monsterstack.swarm._rehearsal_release:
+        snapshot: "{{ snapshot | default('') | string }}"
+        from_cluster: "{{ from_cluster | default('') | string }}"
       register: __rehearsal_release
 
     - name: Try production's images on the migrated data

@@ -16,6 +16,8 @@
   vars_files: [vars/common.yml]
   vars:
     __own: "{{ __plan.hosts[inventory_hostname] | default([]) }}"
+    __unpacked: ""
+    __postgres_dump: ""
     __original: "{{ lookup('monsterstack.swarm._stack_file', __stack, folder=true) | basename }}"
   tasks:
     - name: Leave out hosts that are not in the cluster

@@ -13,7 +13,7 @@ from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.release import further_run
 from ..plugin_utils.runtime.controller_action import ControllerAction
 
-SPEC: dict[str, Any] = {}
+SPEC: dict[str, Any] = {"snapshot": {"default": ""}, "from_cluster": {"default": ""}}
 REPEATS_JOBS = "stack_repeats_jobs"
 
 
@@ -22,7 +22,7 @@ class ActionModule(ControllerAction):
 
     spec = SPEC
 
-    def work(self, _args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         context = Context(self._loader, self._templar, task_vars)
         try:
             further_run.check_options()
@@ -30,9 +30,12 @@ class ActionModule(ControllerAction):
             return printing.refuse(self, str(problem))
         stack, show = context.run.stack, partial(printing.say, self._display, quoted=True)
         run = partial(further_run.run, show=show, values=context.values, stack=stack)
-        if not run("volume_load", own=[REPEATS_JOBS], again="true", stack_repeats_jobs=True):
+        choice = {name: args[name] for name in SPEC if args[name]}
+        if not run(
+            "volume_load", own=[REPEATS_JOBS], again="true", stack_repeats_jobs=True, **choice
+        ):
             return printing.refuse(self, f"The rehearsal has failed: {stack} did not get the data.")
-        own = [REPEATS_JOBS, "snapshot", "from_cluster"]
+        own = [REPEATS_JOBS, *choice]
         if not run("rolling_update", own=own, probe="false", stack_repeats_jobs=True):
             text = f"The rehearsal has failed: the release does not work in {stack}."
             return printing.refuse(self, f"{text} Production is unchanged.")

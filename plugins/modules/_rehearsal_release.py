@@ -11,6 +11,15 @@ description:
   - Returns the C(seconds) of each job and service in that release.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+options:
+  snapshot:
+    description: The time of production's snapshot, or V(now). The default is the last one.
+    type: str
+    default: ""
+  from_cluster:
+    description: The cluster that made the snapshot. The default is this one.
+    type: str
+    default: ""
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

@@ -39,7 +39,9 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import contextlib
 import json
-from collections.abc import Iterator
+import subprocess
+import tempfile
+from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
 from functools import partial
 from pathlib import Path
@@ -68,6 +70,23 @@ class Located:
     wanted: dict[str, Any]
 
 
+def pieces(arguments: Sequence[str]) -> Iterator[bytes]:
+    """Run swarm-backup and yield its output. Raises BackupError after the last piece."""
+    with tempfile.TemporaryFile() as errors:
+        # run_command would keep the whole output in memory.
+        with subprocess.Popen(  # pylint: disable=ansible-bad-function
+            [node_program.PROGRAM, *arguments],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=errors,
+        ) as process:
+            while process.stdout and (piece := process.stdout.read(2**20)):
+                yield piece
+        if process.returncode:
+            errors.seek(0)
+            raise BackupError(" ".join(errors.read(1000).decode(errors="replace").split()))
+
+
 def locate(engine: Engine, params: Api) -> dict[str, Any]:
     services, tasks, nodes = map(engine.get, ("/services", "/tasks", "/nodes"))
     places = parts.places_of(services, params["stack"])
@@ -83,7 +102,7 @@ def locate(engine: Engine, params: Api) -> dict[str, Any]:
     )
     if sources[0].is_dump or is_unproven:
         raise PartError(f"{place.target} has a database, which is only restored whole: {whole}")
-    part = parts.find(node_program.pieces, sources, inner)
+    part = parts.find(pieces, sources, inner)
     entry = part.entry
     if entry.kind != "file" or not inner:
         raise PartError(f"{params['path']} is no single file in a volume. To restore all: {whole}")
@@ -116,7 +135,7 @@ def restore(engine: Engine, path: str, file: Located, dry: bool) -> dict[str, An
     def aside() -> Path:
         return Path(engine.post("/volumes/create", {"Name": file.aside})["Mountpoint"])
 
-    download = partial(parts.contents, node_program.pieces, file.snapshot, file.saved)
+    download = partial(parts.contents, pieces, file.snapshot, file.saved)
     wanted = file_restore.Wanted(**file.wanted)
     with root_of(engine, file.volume) as root:
         changed, is_kept = file_restore.restore(root, wanted, download, aside, dry)

@@ -5,9 +5,7 @@
 from __future__ import annotations
 
 import json
-import subprocess
-import tempfile
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
@@ -43,20 +41,6 @@ def program(*arguments: str) -> str:
     if code:
         raise BackupError(MISSING if code == commands.NOT_STARTED else " ".join(errors.split()))
     return output
-
-
-def pieces(arguments: Sequence[str]) -> Iterator[bytes]:
-    """Run swarm-backup and yield its output. Raises BackupError after the last piece."""
-    with tempfile.TemporaryFile() as errors:
-        # run_command would keep the whole output in memory.
-        with subprocess.Popen(  # pylint: disable=ansible-bad-function
-            [PROGRAM, *arguments], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors
-        ) as process:
-            while process.stdout and (piece := process.stdout.read(2**20)):
-                yield piece
-        if process.returncode:
-            errors.seek(0)
-            raise BackupError(" ".join(errors.read(1000).decode(errors="replace").split()))
 
 
 def status(job: str) -> dict[str, Any]:

@@ -98,12 +98,18 @@ def check(release: Release, environment_of: EnvironmentOf) -> Iterator[Finding]:
             is_own = stored or is_database_folder(service, mount.target)
             if is_own and (old := _conflict(new, running, stored)):
                 matching = [image for image, version in versions.items() if version == old]
-                yield _finding(service, mount, old, new, matching)
+                runs = service.name in release.cluster.running
+                yield _finding(service, mount, old, new, matching, runs)
                 break
 
 
 def _finding(
-    service: Service, mount: Mount, old: Version, new: Version, old_images: Sequence[str]
+    service: Service,
+    mount: Mount,
+    old: Version,
+    new: Version,
+    old_images: Sequence[str],
+    runs: bool,
 ) -> Finding:
     fate = "does not start on it" if new.server is Server.POSTGRES else "may reject or convert it"
     text = f"has the data of {old} in {mount.place}, and {new} {fate}"
@@ -113,7 +119,7 @@ def _finding(
     back = f"Keep the image {tags[0]}" if tags else f"Use an image of {old}"
     if new.server is not Server.POSTGRES:
         remedy = f"{back}. For an upgrade in place, back up and add -e skip_checks={RULE}."
-    elif old.server is new.server and old.series < new.series:
+    elif runs and old.server is new.server and old.series < new.series:
         remedy = (
             f"{back}, or copy the data into the new version: {UPGRADE} -e service={service.name}"
         )

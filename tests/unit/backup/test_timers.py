@@ -13,6 +13,7 @@ from tests.unit.playing import PROJECT
 
 DEFAULTS = yaml.safe_load((PROJECT / "roles/volume_backup/defaults/main.yml").read_text())
 GOOD = {name.removeprefix("volume_backup_"): value for name, value in DEFAULTS.items()}
+del GOOD["declined"]  # only the doctor reads it
 GOOD |= {"repository": "/srv/b", "password": "s3cret", "nodes": ["m1", "w1"], "sources": ["a", "b"]}
 
 

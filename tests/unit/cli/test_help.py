@@ -48,8 +48,10 @@ def test_the_list_has_every_command_once_in_its_group():
 
 
 def test_a_subgroup_lists_only_its_own_commands():
-    rows = re.findall(r"^  ([a-z]+)  ", invoke("volume --help").output, re.M)
-    assert rows == ["backup", "import", "keep", "move", "restore"]
+    rows = re.findall(r"^  ([a-z-]+)  ", invoke("volume --help").output, re.M)
+    assert (
+        " ".join(sorted(rows)) == "backup download files import keep load move restore restore-file"
+    )
 
 
 @pytest.mark.parametrize("name", NAMES)

@@ -24,7 +24,6 @@ BASE = "Web, worker, migration and database"
 # Each row: a section, and the steps of a first release.
 SECTIONS = {
     BASE: ["db", "migrate"],
-    "A database's major upgrade": ["db", "migrate"],
     "A database's password": ["db", "password", "migrate"],
     "WebSockets, gRPC and TCP": ["db", "migrate"],
 }

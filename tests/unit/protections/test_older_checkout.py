@@ -134,6 +134,8 @@ ROWS = {
     "edge_env.RATE_LIMIT": (50, True, 0),
     "edge_env.HSTS_SECONDS": (600, True, 0),
     "monitoring_receivers": (HOOK, {"webhook_configs": 1}, {"email_configs": [{}]}),
+    "notifications": ([{"webhook": "http://127.0.0.1/"}], True, []),
+    "notify": ([{"webhook": "http://127.0.0.1/"}], True, []),
     "monitoring_heartbeat": ("http://127.0.0.1/", True, ""),
     "monitoring_env.WATCHDOG": (True, True, False),
     "postgres_env.REPOSITORY": ("/mnt/b", PLACE, ""),

@@ -3,6 +3,7 @@
 import pytest
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import compose_project
 from tests.unit.applications.test_init_for_servers import OVERRIDE, WEB, Site, compose
 from tests.unit.dialect.test_compose_cases import command
 from tests.unit.scaffold.test_compose_project import plan
@@ -58,7 +59,7 @@ def test_each_port_gets_one_question_and_enter_opens_only_the_site(tmp_path):
     ports = ["53:53", "53:53/udp", "7000-7010:7000-7010/udp", "127.0.0.1:5432:5432"]
     files, questions = {"compose.yml": compose(db={"image": "redis", "ports": ports}, web=WEB)}, []
     site = Site(tmp_path, files, answer=lambda question: questions.append(question) or "")
-    assert [(question.split()[1], question.split()[-1]) for question in questions] == [
+    assert [(question.split()[1], question.split()[-1]) for question in questions[:-1]] == [
         ("web:8000:", "[site]"),
         ("db:53:", "[closed]"),
         ("db:7000-7010:", "[closed]"),
@@ -68,10 +69,19 @@ def test_each_port_gets_one_question_and_enter_opens_only_the_site(tmp_path):
 
 
 def test_a_wrong_answer_is_explained_and_asked_again(tmp_path):
-    answers, questions = iter(["site", "site", "yes", "closed"]), []
+    answers, questions = iter(["site", "site", "yes", "closed", ""]), []
     Site(tmp_path, CASE, answer=lambda question: questions.append(question) or next(answers))
     assert questions[2].startswith("site is taken by pages:80.")
     assert questions[3].startswith("The answers are")
+
+
+@pytest.mark.parametrize(("answer", "is_declined"), [("", False), ("y", False), ("No", True)])
+def test_backups_are_offered_last_and_only_a_no_is_recorded(tmp_path, answer, is_declined):
+    answers = iter(["", answer])
+    site = Site(tmp_path, {"compose.yml": compose(web=WEB)}, answer=lambda _text: next(answers))
+    settings = yaml.safe_load((tmp_path / compose_project.SETTINGS).read_text())
+    assert settings.get("volume_backup_declined", False) is is_declined
+    assert (compose_project.ADD_BACKUPS in site.plan.lines) is not is_declined
 
 
 GAME = {"compose.yml": compose(web=WEB, game={"image": "a", "ports": ["71-72:71-72", "81:82"]})}

@@ -95,10 +95,10 @@ def test_another_major_version_on_existing_data_is_rejected(old, new, stored, is
 
 
 @pytest.mark.parametrize("name", ["db", "renamed"])
-def test_the_remedy_names_the_old_image_and_the_recipe(name):
+def test_the_remedy_names_the_old_image_and_for_a_running_service_the_upgrade(name):
     (finding,) = findings("postgres:16", "postgres:17", PG16, name)
-    assert finding.remedy.startswith("Keep the image postgres:16. ")
-    assert "docs/common-applications.md" in finding.remedy
+    assert finding.remedy.startswith("Keep the image postgres:16")
+    assert finding.remedy.endswith(f"{database_versions.UPGRADE} -e service=db") == (name == "db")
 
 
 def test_an_empty_volume_takes_any_version():
