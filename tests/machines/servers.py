@@ -99,6 +99,15 @@ class Ledger(Shop):
         own = {"POSTGRES_PASSWORD": uuid.uuid4().hex, "REGISTRY": growth.mirror()}
         return {**super().new_values(), **own}
 
+    def join(self, shop):
+        """Deploy this project with staging to the shop's cluster."""
+        self.create()
+        shop.succeed("add", "../ledger", self.domain)
+        self.succeed("deploy")
+        self.succeed("add-staging", f"staging.{self.domain}")
+        self.succeed("deploy", "--stack", "ledger-staging")
+        self.commit("Deploy")
+
 
 def is_new():
     """Return whether no machine is in a swarm. A project of an earlier run is then of no use."""

@@ -43,13 +43,8 @@ def downloaded(project, *words):
     return project.folder / project.succeed("volume", "download", *words).output.splitlines()[-1]
 
 
-def test_a_second_project_has_a_database_uploads_and_staging(shop, ledger, staging):
-    ledger.create()
-    shop.succeed("add", "../ledger", ledger.domain)
-    ledger.succeed("deploy")
-    ledger.succeed("add-staging", staging.domain)
-    ledger.succeed("deploy", *STAGING)
-    ledger.commit("Deploy")
+def test_a_second_project_has_a_database_uploads_and_staging(shop, ledger):
+    ledger.join(shop)
     for _text in range(3):
         ledger.store()
     shop.succeed("volume", "backup")
