@@ -1,6 +1,8 @@
 """A database that ran can be restored, and the drill says so only if that is true."""
 
+import json
 import re
+import time
 
 import pytest
 
@@ -125,6 +127,21 @@ def test_another_stack_gets_a_copy_and_the_original_stays(stack):
         assert stack.query("SELECT key FROM dishes", "pr-1").split() == keys
         assert stack.query("DROP TABLE dishes CASCADE; TABLE pg_user_mappings", "pr-1") == ""
     assert stack.member.output("pg_dump", "--restrict-key=x", "live_main") == before
+
+
+def test_a_dump_has_the_rows_of_its_time(stack):
+    stack.provide("past")
+    stack.query("CREATE TABLE dishes AS SELECT 'soup' AS name", "past")
+    time.sleep(1)
+    moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    time.sleep(2)
+    stack.query("UPDATE dishes SET name = 'salad'", "past")
+    for when, row in ((moment, "soup"), ("now", "salad")):
+        request = json.dumps({"database": "past_main", "time": when})
+        assert f"FROM stdin;\n{row}\n\\.\n" in stack.member.output(
+            "pgcluster", "dump", text=request
+        )
+    assert "no database" in stack.member.rejection("dump", database="never_main", time="now")
 
 
 def test_the_drill_fails_while_a_database_cannot_be_restored(stack):

@@ -17,7 +17,7 @@ from typing import Any
 from ...module_utils.model.codec import decode
 from ...module_utils.release.plan import ReleasePlan
 from .advice import as_typed
-from .subcommands import subcommands
+from .subcommands import FURTHER_RUN_VARIABLE, subcommands
 
 STDERR = 2
 
@@ -99,7 +99,7 @@ class OpenReleases:
     def _repetition(self, release: _Release) -> str:
         """Return the run's command. Unknown variables are left out, as they may be passwords."""
         plan = release.plan
-        if "other_variables" in self.typed:  # a further run, such as one of a recovery
+        if FURTHER_RUN_VARIABLE in os.environ:
             return "the same command again"
         if self.playbook == "rollback.yml":
             return _rollback(plan.stack, release.restores)

@@ -24,6 +24,7 @@ TABLE = "playbooks/vars/words.yml"
 # The extra variables that select the stack.
 STACK_VARIABLES = ("stack", "stacks_dir")
 INVOCATION_VARIABLE = "MONSTERSTACK_INVOCATION"
+FURTHER_RUN_VARIABLE = "MONSTERSTACK_FURTHER_RUN"  # is set in a run that another run has started
 
 
 @dataclass(frozen=True)

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from .. import _compat
 from ..output import progress
+from ..output.subcommands import FURTHER_RUN_VARIABLE
 from ..runtime.variables import Variables
 
 RELEASE_RESULT = Path("artifacts/rolling_update/result.json")
@@ -53,6 +54,7 @@ def run(
     options = [word for word in words if word not in _compat.cli_option("args")]
     command = [sys.executable, "-P", "-m", "ansible", "playbook", f"monsterstack.swarm.{playbook}"]
     settings = {"ANSIBLE_STDOUT_CALLBACK": "monsterstack.swarm.concise", "PYTHONUNBUFFERED": "1"}
+    settings[FURTHER_RUN_VARIABLE] = "1"
     with subprocess.Popen(
         [*command, *options, *more, "-e", json.dumps(variables)],
         env=os.environ | settings | dict(environment or {}),

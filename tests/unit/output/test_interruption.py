@@ -41,6 +41,7 @@ def _as_command(monkeypatch):
     [
         ("rolling_update.yml", {"tag": "2", "ansible_password": "x"}, "deploy --tag 2"),
         ("site.yml", {}, "apply"),
+        ("site.yml", {"other_variables": ["own"]}, "apply"),
         ("scale.yml", {"web": "3"}, "scale web=3"),
         ("restore.yml", {"archive": "a.tar"}, "apply"),
     ],
@@ -49,8 +50,9 @@ def test_the_command_that_finishes_a_release_has_its_options(playbook, typed, co
     assert commands(playbook, typed) == [f"monsterstack {command}", RETURN]
 
 
-def test_a_further_run_leaves_the_repetition_to_the_users_command():
-    assert commands("site.yml", {"other_variables": []})[0] == "the same command again"
+def test_a_further_run_leaves_the_repetition_to_the_users_command(monkeypatch):
+    monkeypatch.setenv("MONSTERSTACK_FURTHER_RUN", "1")
+    assert commands("site.yml", {})[0] == "the same command again"
 
 
 @pytest.mark.usefixtures("_as_command")
