@@ -16,6 +16,7 @@
   vars_files: [vars/common.yml]
   vars:
     __own: "{{ __plan.hosts[inventory_hostname] | default([]) }}"
+    __keys: "{{ __inputs.databases | default({}) | list }}"
     __unpacked: ""
     __postgres_dump: ""
     __original: "{{ lookup('monsterstack.swarm._stack_file', __stack, folder=true) | basename }}"
@@ -45,7 +46,7 @@
       monsterstack.swarm._pgcluster:
         command: status
       register: __postgres
-      when: __inputs.databases | length > 0
+      when: __keys | length > 0
 
     - name: Decide what is loaded where
       ansible.builtin.set_fact:
@@ -56,7 +57,7 @@
       vars:
         __origin:
           stack: "{{ __original }}"
-          keys: "{{ __inputs.databases | list }}"
+          keys: "{{ __keys }}"
           existing: "{{ ansible_play_hosts | map('extract', hostvars, '__postgres') | map(attribute='status.database_names', default=[])
             | select | flatten | unique | list }}"
         __request:
