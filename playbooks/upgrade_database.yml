@@ -42,6 +42,7 @@
       monsterstack.swarm._database_upgrade:
         state: planned
         earlier: "{{ __located }}"
+        logins: "{{ __every_login }}"
       delegate_to: "{{ __node }}"
       register: __planned
 

@@ -34,6 +34,15 @@ options:
   earlier:
     description: The result of the step before.
     type: dict
+  logins:
+    description: The C(username) and C(password) of each registry's C(address).
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      address: {description: The registry., type: str, required: true}
+      username: {description: The user., type: str, required: true}
+      password: {description: The password., type: str, required: true}
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -48,6 +57,7 @@ from ..module_utils.backup import restores
 from ..module_utils.backup.node_program import BackupError
 from ..module_utils.engine import progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.pulls import LOGINS_OPTION, pull_image
 from ..module_utils.engine.specs import update
 from ..module_utils.model import stopped
 from ..module_utils.model.api import Api
@@ -84,10 +94,10 @@ def locate(engine: Engine, params: Api) -> dict[str, Any]:
     }
 
 
-def plan(engine: Engine, located: Api) -> dict[str, Any]:
+def plan(engine: Engine, located: Api, logins: list[Api]) -> dict[str, Any]:
     wanted = Wanted(**located["wanted"])
     progress.event(f"pulling {wanted.image}")
-    data_folders.command("docker", "pull", "--quiet", wanted.image)
+    pull_image(engine, wanted.image, logins)
     image = engine.get(f"/images/{wanted.image}/json")
     environment = dict(text.partition("=")[::2] for text in image["Config"].get("Env") or ())
     target = database_upgrade.target_of(wanted, environment, located["volumes"])
@@ -136,7 +146,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     if params["state"] == "located":
         return locate(engine, params)
     if params["state"] == "planned":
-        return plan(engine, params["earlier"])
+        return plan(engine, params["earlier"], params["logins"])
     name = f"{params['stack']}_{params['service']}"
     return switch(engine, name, params["earlier"], module.check_mode)
 
@@ -153,6 +163,7 @@ def main() -> None:
             "service": {"type": "str", "required": True},
             "document": {"type": "dict"},
             "earlier": {"type": "dict"},
+            "logins": LOGINS_OPTION,
             **ENGINE_OPTIONS,
         },
         supports_check_mode=True,

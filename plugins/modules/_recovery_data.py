@@ -70,9 +70,9 @@ from ..module_utils.backup.restores import is_path
 from ..module_utils.credential.plan import REGISTRY
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
 from ..module_utils.engine.host import STACK_LABEL
+from ..module_utils.engine.pulls import LOGINS_OPTION, pull_image
 from ..module_utils.engine.recovery_record import PLACEHOLDER
 from ..module_utils.engine.waiting import wait_until
-from ..module_utils.model import references
 from ..module_utils.model.api import Api
 from ..module_utils.postgres import creation as postgres
 from ..module_utils.recovery.data import Seen, Volume
@@ -125,21 +125,10 @@ def postgres_state(engine: Engine) -> dict[str, Any] | None:
     return asdict(Member.read(data, epoch(volume.get("CreatedAt", ""))))
 
 
-def pull(engine: Engine, image: str, logins: Sequence[Api]) -> None:
-    registry = references.registry_of(image)
-    own = [{**one, "serveraddress": registry} for one in logins if one["address"] == registry]
-    headers = references.login_header(own[0] if own else None)
-    progress = engine.raw("POST", "/images/create", {"fromImage": image}, headers=headers)
-    # Once a pull has begun, its status is 200 and an error is a line of the body.
-    for event in map(json.loads, progress.splitlines()):
-        if "errorDetail" in event:
-            raise EngineError(500, f"{image}: {event['errorDetail'].get('message', '')}")
-
-
 def describe(engine: Engine, service: str, spec: Api, name: str, logins: Sequence[Api]) -> None:
     """Create a container of the service with only that mount, and leave the mount empty."""
     if not engine.find(f"/images/{spec['Image']}/json"):
-        pull(engine, spec["Image"], logins)
+        pull_image(engine, spec["Image"], logins)
     own = [one for one in spec["Mounts"] if mounts.normal(one.get("Source", "")) == name]
     body = {
         "Image": spec["Image"],
@@ -219,11 +208,6 @@ def run(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
 
 
 def main() -> None:
-    login = {
-        "address": {"type": "str", "required": True},
-        "username": {"type": "str", "required": True},
-        "password": {"type": "str", "required": True, "no_log": True},
-    }
     states = ["found", "described", "cleaned", "vacated", "discarded"]
     module = AnsibleModule(
         argument_spec={
@@ -231,7 +215,7 @@ def main() -> None:
             "volumes": {"type": "list", "elements": "dict", "default": []},
             "stacks": {"type": "list", "elements": "str", "default": []},
             "loaders": {"type": "dict", "default": {}, "no_log": True},
-            "logins": {"type": "list", "elements": "dict", "default": [], "options": login},
+            "logins": LOGINS_OPTION,
             "since": {"type": "float"},
             **ENGINE_OPTIONS,
         },

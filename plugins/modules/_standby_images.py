@@ -30,7 +30,6 @@ options:
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
-import json
 import shutil
 from collections.abc import Mapping, Sequence
 
@@ -38,12 +37,11 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.diagnostics.disks import engine_folders
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.pulls import pull_image
 from ..module_utils.model import references
 
 # An image that no task needs yet must not fill the disk.
 MIN_FREE_SHARE = 0.15
-# A pull reports its progress, so this limits a stall and not the whole pull.
-STALL_SECONDS = 120
 
 
 def pull(engine: Engine, image: str, login: Mapping[str, str]) -> None:
@@ -53,14 +51,7 @@ def pull(engine: Engine, image: str, login: Mapping[str, str]) -> None:
     disks = map(shutil.disk_usage, engine_folders(engine.get("/info")))
     if any(disk.free < disk.total * MIN_FREE_SHARE for disk in disks):
         raise OSError(f"less than {MIN_FREE_SHARE:.0%} of the disk is free")
-    headers = references.login_header({**login, "serveraddress": references.registry_of(image)})
-    progress = engine.raw(
-        "POST", "/images/create", {"fromImage": image}, headers=headers, timeout=STALL_SECONDS
-    )
-    # Once a pull has begun, its status is 200 and an error is a line of the body.
-    for event in map(json.loads, progress.splitlines()):
-        if "errorDetail" in event:
-            raise EngineError(500, event["errorDetail"].get("message", ""))
+    pull_image(engine, image, [{**login, "address": references.registry_of(image)}])
 
 
 def pull_all(engine: Engine, images: Sequence[str], login: Mapping[str, str]) -> list[str]:

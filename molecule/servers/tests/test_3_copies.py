@@ -157,9 +157,12 @@ def push_postgres_18(node):
     subprocess.run([*node.ssh, "cat >/tmp/18/Dockerfile"], input=recipe.encode(), check=True)
     registry = cluster().service("ledger_web")["TaskTemplate"]["ContainerSpec"]["Image"]
     image = f"{registry.partition('/')[0]}/library/postgres:18"
-    node.run(
-        f"docker build -q --provenance=false -t {image} /tmp/18 && docker push -q {image}", 900
-    )
+    node.run(f"docker build -q --provenance=false -t {image} /tmp/18", 900)
+    password = (servers.Shop().folder / "credentials/registry_password").read_bytes()
+    client = "sudo docker --config /tmp/18/client"
+    push = f"{client} login -u swarm --password-stdin {image.partition('/')[0]}"
+    subprocess.run([*node.ssh, f"{push} && {client} push -q {image}"], input=password, check=True)
+    node.run(f"rm -r /tmp/18 && docker image rm {image}")
     return image
 
 
