@@ -169,7 +169,8 @@ def push_postgres_18(node):
 def test_an_interrupted_major_upgrade_ends_with_all_rows_and_outlives_a_rollback(ledger):
     node, stack = node_of("ledger_db"), ("--stack", "ledger")
     old = "${REGISTRY:-docker.io}/library/postgres:17"
-    ledger.edit("compose.yml", old, push_postgres_18(node))
+    # The label keeps the variable in use.
+    ledger.edit("compose.yml", old, push_postgres_18(node) + "\n    labels: [mirror=$REGISTRY]")
     ledger.edit("compose.yml", "db:/var/lib/postgresql/data", "db:/var/lib/postgresql")
     ledger.commit("Upgrade PostgreSQL")
     command = ("deploy", "--upgrade-database", "db", *stack)
