@@ -104,6 +104,8 @@ def test_staging_gets_productions_data_and_keeps_its_password(ledger, staging):
 
 def test_staging_gets_the_bundled_database_with_the_uploads(shop):
     copy = servers.Shop(domain="staging.shop.test")
+    with shop.editing(servers.DEFINITION) as document:
+        del document["stack_definition"]["public_ports"]  # two stacks cannot publish one port
     shop.succeed("add-staging", copy.domain)
     shop.succeed("deploy", "--stack", "shop-staging")
     shop.commit("Add staging")
