@@ -13,6 +13,7 @@ import threading
 import time
 import uuid
 from pathlib import Path
+from typing import Any
 
 from tests.machines.applications import Browser, WordPress
 from tests.machines.cluster import PROJECT, cluster, differences, run_here, until
@@ -57,7 +58,7 @@ class Repository:
     def run(self, *words, env=()):
         return monsterstack(self.folder, *words, env=env)
 
-    def succeed(self, *words, env=()):
+    def succeed(self, *words: str, env: Any = ()) -> Any:
         run = self.run(*words, env=env)
         assert run.code == 0, run.output
         return run

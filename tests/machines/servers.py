@@ -11,6 +11,7 @@ import contextlib
 import json
 import shutil
 import uuid
+from pathlib import Path
 
 import yaml
 
@@ -35,7 +36,7 @@ class Shop(growth.Repository):
 
     stack, sources = "shop", PROJECT / "molecule/servers/shop"
 
-    def __init__(self, folder=None, domain=None):
+    def __init__(self, folder: Path | None = None, domain: str | None = None) -> None:
         super().__init__(folder or HOME / self.stack, domain)
         self._writes = HOME / f"{self.domain}.writes"
 
@@ -99,7 +100,7 @@ class Ledger(Shop):
         own = {"POSTGRES_PASSWORD": uuid.uuid4().hex, "REGISTRY": growth.mirror()}
         return {**super().new_values(), **own}
 
-    def join(self, shop):
+    def join(self, shop: Shop) -> None:
         """Deploy this project with staging to the shop's cluster."""
         self.create()
         shop.succeed("add", "../ledger", self.domain)
