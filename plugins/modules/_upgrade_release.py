@@ -7,6 +7,8 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _upgrade_release
 short_description: "[PRIVATE] Release a stack's files after a database's major upgrade"
+description:
+  - The release is a further run of C(rolling_update.yml), which builds and pulls nothing.
 extends_documentation_fragment:
   - monsterstack.swarm.private
 options:

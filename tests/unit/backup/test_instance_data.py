@@ -59,7 +59,7 @@ def plan(live, test, driver=None, restored=None, origin=ORIGIN, **more):
 @pytest.mark.parametrize("names", [("shop_media", "test_media"), ("/srv/shop", "/srv/test")])
 def test_a_volume_gets_the_snapshot_of_its_twin_and_the_database_the_same_moment(names):
     result = plan(*names, snapshot="1970-01-01T01")
-    ((entry,),) = result.hosts.values()
+    (entry,) = [entry for entries in result.hosts.values() for entry in entries]
     assert (entry["name"], entry["source"], entry["is_copy"]) == (names[1], "60", True)
     assert (result.stop, result.outdated) == (["test_web"], ["test_main~20270101"])
     assert result.databases == [

@@ -15,8 +15,9 @@ HOME, DATA = "/var/lib/postgresql", "/var/lib/postgresql/data"
 IMAGE = {"PG_MAJOR": "18", "PGDATA": f"{HOME}/18/docker"}
 
 
-def target(volumes, pgdata="", image=IMAGE):
-    return target_of(Wanted("shop_db", "mirror/db:new", volumes, pgdata), image, ["shop_db"])
+def target(volumes, pgdata="", image=None):
+    wanted = Wanted("shop_db", "mirror/db:new", volumes, pgdata)
+    return target_of(wanted, IMAGE if image is None else image, ["shop_db"])
 
 
 def test_the_data_goes_into_the_volume_that_the_service_has():
