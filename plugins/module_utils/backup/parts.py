@@ -104,7 +104,7 @@ def locate(places: Sequence[Place], path: str, service: str = "") -> tuple[Place
 
 
 def candidates(volume: str, sources: Sequence[Source], request: Request) -> list[Source]:
-    """Return the snapshot that a restore would take, then the earlier ones. Raises PartError."""
+    """List a volume's snapshots, from the requested one back in time. Raises PartError."""
     copies = [one for one in sources if plain_name(volume) in (plain_name(one.volume), one.path)]
     allowed = sorted(restores.selected(request, copies), key=lambda one: (one.used, one.time))
     if not allowed:

@@ -36,7 +36,7 @@ def has_moved(before: str, after: str) -> bool:
 
 
 def is_upgrade(before: str, after: str) -> bool:
-    """Return whether the second reference has a newer major version of the same database server."""
+    """Return whether the image `after` is a newer major version of the database in `before`."""
     old, new = version_of(before, {}), version_of(after, {})
     if not (old and new) or old.matches(new):
         return False

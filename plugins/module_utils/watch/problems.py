@@ -34,7 +34,7 @@ DOCTOR = "For the cause, run: monsterstack doctor"
 
 
 def of_backups(node: str, jobs: Mapping[str, Api], now: float) -> Observation:
-    """Check a node's backups. `jobs` has the status of each, and is empty without backups."""
+    """Find a node's failed or overdue backup jobs. `jobs` maps a job's name to its status."""
     problems = {
         f"{job}/{node}": Problem(f"{node}: the {job} has failed", DOCTOR)
         for job, status in jobs.items()

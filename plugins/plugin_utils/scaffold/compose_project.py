@@ -156,7 +156,7 @@ def new(folder: Path, stack: str, options: Options, ask: web_service.Ask) -> Pla
 
 
 def _with_backup_choice(plan: Plan, ask: web_service.Ask) -> Plan:
-    """Offer backups. They need a cluster, so the plan only names their command."""
+    """Ask about backups. A yes prints the command for later, and a no is saved as a setting."""
     if ask(OFFER).strip().lower() not in ("n", "no"):
         return replace(plan, lines=[*plan.lines, ADD_BACKUPS])
     text = plan.files[SETTINGS].content().decode() + NO_BACKUPS

@@ -29,7 +29,7 @@ from .system import BackupError
 
 @dataclass(frozen=True)
 class NewVersion:
-    """The image of the new server, where it mounts the volume, and its data directory."""
+    """The new PostgreSQL: `target` is the mount point of its volume, and `data` its PGDATA."""
 
     image: str
     target: str
