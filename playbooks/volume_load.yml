@@ -62,7 +62,7 @@
             | select | flatten | unique | list }}"
         __request:
           stack: "{{ __stack }}"
-          stamp: ""
+          stamp: "{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}"
           volume: "{{ volume | default('') | string }}"
           snapshot: "{{ snapshot | default('') | string }}"
           again: "{{ again | default(false) | bool }}"
@@ -79,20 +79,13 @@
       run_once: true
 
     # The databases come first, because a repeated run finds out from the volumes whether it is needed.
-    - name: Drop the copies that earlier loads have kept
-      ansible.builtin.include_tasks: tasks/postgres_command.yml
-      vars:
-        __postgres_command: drop
-        __postgres_request: {database: "{{ __copy }}"}
-      loop: "{{ __plan.outdated if inventory_hostname == preflight_plan.primary else [] }}"
-      loop_control: {loop_var: __copy}
-
     - name: Copy the databases of the stack postgres
       ansible.builtin.include_tasks: tasks/postgres_command.yml
       vars:
         __postgres_command: restore
+        __postgres_request: "{{ __copy }}"
       loop: "{{ __plan.databases if inventory_hostname == preflight_plan.primary else [] }}"
-      loop_control: {loop_var: __postgres_request, label: "{{ __postgres_request.database }}"}
+      loop_control: {loop_var: __copy, label: "{{ __copy.database }}"}
 
     - name: Replace the volumes' data
       when: __plan.hosts | length > 0

@@ -381,7 +381,8 @@ def replace(engine: Engine, wanted: Api) -> None:
     else:
         with opened(volume) as folder:
             exchange(root, folder, aside)
-    mark.write_text(json.dumps({"name": name, "source": wanted["source"], "time": time.time()}))
+    restored = {"name": name, "source": wanted["source"], "time": time.time()}
+    mark.write_text(json.dumps({**restored, "is_copy": wanted.get("is_copy", False)}))
     unfinished.unlink()
     command("sync", "-f", str(mark))
     is_saved_copy = volume and saved_copies.LABEL in (volume.get("Labels") or {})

@@ -129,6 +129,21 @@ def test_another_stack_gets_a_copy_and_the_original_stays(stack):
     assert stack.member.output("pg_dump", "--restrict-key=x", "live_main") == before
 
 
+def test_loads_keep_the_own_data_of_staging_and_the_last_replaced_sample(stack):
+    for name in ("real", "staging"):
+        stack.provide(name)
+    stack.query("CREATE TABLE notes AS SELECT 'own' AS note", "staging")
+    stack.query("CREATE TABLE notes AS SELECT 'none' AS note", "real")
+    for note in ("first", "second", "third"):
+        stack.query(f"UPDATE notes SET note = '{note}'", "real")
+        request = {"from_database": "real_main", "time": "now", "is_sample": True}
+        stack.member.admin("restore", database="staging_main", **request)
+    names = sorted(stack.member.admin("status")["status"]["database_names"])
+    own = [name for name in names if name.startswith("staging_main")]
+    notes = [stack.member.output("psql", "-At", name, "-c", "TABLE notes") for name in own]
+    assert notes == ["third", "own", "second"]
+
+
 def test_a_dump_has_the_rows_of_its_time(stack):
     stack.provide("past")
     stack.query("CREATE TABLE dishes AS SELECT 'soup' AS name", "past")

@@ -17,16 +17,12 @@ from . import parts, restores
 from .restores import Node, Plan, Request, plain_name
 from .snapshot_choice import Source
 
-# Each load replaces the volume that the last one set aside, so rehearsals do not fill the disk.
-STAMP = "load"
-
 
 @dataclass
 class LoadPlan(Plan):
-    """`databases` has the requests for the stack postgres, and `outdated` its copies to drop."""
+    """`databases` has the requests for the stack postgres."""
 
-    databases: list[dict[str, str]] = field(default_factory=list)
-    outdated: list[str] = field(default_factory=list)
+    databases: list[Api] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -106,7 +102,7 @@ def plan(
         _add_databases(result, stack, replace(origin, keys=keys), _moment(request, copies))
         result.lines.append(
             f"The copy is not anonymised: everyone who can use {stack} sees production's data. "
-            "What an earlier load has set aside is deleted."
+            "Of the replaced copies, only the last is kept."
         )
     result.lines[:0] = notes
     return result
@@ -121,7 +117,7 @@ def _volumes_plan(
     if not copies:
         return LoadPlan()
     # The snapshots are chosen already, also if they are another cluster's.
-    own = replace(request, stamp=STAMP, volume="", snapshot="", from_cluster="", joined=0)
+    own = replace(request, is_copy=True, volume="", snapshot="", from_cluster="", joined=0)
     result = LoadPlan(**vars(restores.plan(own, volumes, nodes, list(copies.values()))))
     for entries in result.hosts.values():
         for entry in entries:
@@ -142,5 +138,6 @@ def _add_databases(result: LoadPlan, stack: str, origin: Origin, moment: str) ->
         if original not in origin.existing:
             result.lines.append(f"{name} stays as it is, because there is no {original}.")
             continue
-        result.databases.append({"database": name, "from_database": original, "time": moment})
-        result.outdated += [one for one in origin.existing if one.startswith(f"{name}~2")]
+        result.databases.append(
+            {"database": name, "from_database": original, "time": moment, "is_sample": True}
+        )

@@ -199,6 +199,7 @@ class Request:
     cluster: str = ""
     joined: float = 0
     from_cluster: str = ""
+    is_copy: bool = False  # the snapshots are another stack's
 
 
 @dataclass
@@ -439,7 +440,9 @@ def _plan_volume(
             for peer in sharing
             if (others := _containers(peer, name))
         ]
-        aside = f"{mounts.volume_stem(name)}.before.{request.stamp}"
+        # Replaced copies share one name, so that rehearsals do not fill the disk.
+        stamp = "load" if request.is_copy and last.get("is_copy") else request.stamp
+        aside = f"{mounts.volume_stem(name)}.before.{stamp}"
         result.hosts.setdefault(node.name, []).append(
             {
                 "name": name,

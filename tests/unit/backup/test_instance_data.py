@@ -28,9 +28,7 @@ NODE = {
     "Description": {"Hostname": "m1"},
 }
 NFS = {"Options": {"type": "nfs", "o": "addr=192.0.2.1", "device": ":/media"}}
-ORIGIN = Origin(
-    "shop", ["main"], ["shop_main", "test_main", "test_main~20270101", "test_main~incoming"]
-)
+ORIGIN = Origin("shop", ["main"], ["shop_main", "test_main"])
 
 
 def service(stack, source, options):
@@ -51,7 +49,7 @@ def plan(live, test, driver=None, restored=None, origin=ORIGIN, **more):
     volumes = restores.mounted(services, [], [NODE])
     sources = [Source(f"{at}", live, "m1", at, at, stack="shop", cluster="c") for at in (60, 7200)]
     found = {test: {"used": 1, "containers": [], "restored": restored}}
-    request = restores.Request("test", "", cluster="c", **more)
+    request = restores.Request("test", "TIME", cluster="c", **more)
     nodes = [restores.Node("m1", "m1", "n1", found)]
     return instance_data.plan(origin, request, volumes, nodes, sources)
 
@@ -61,10 +59,20 @@ def test_a_volume_gets_the_snapshot_of_its_twin_and_the_database_the_same_moment
     result = plan(*names, snapshot="1970-01-01T01")
     (entry,) = [entry for entries in result.hosts.values() for entry in entries]
     assert (entry["name"], entry["source"], entry["is_copy"]) == (names[1], "60", True)
-    assert (result.stop, result.outdated) == (["test_web"], ["test_main~20270101"])
-    assert result.databases == [
-        {"database": "test_main", "from_database": "shop_main", "time": "1970-01-01T00:01:00"}
-    ]
+    assert result.stop == ["test_web"]
+    request = {"database": "test_main", "from_database": "shop_main", "is_sample": True}
+    assert result.databases == [{**request, "time": "1970-01-01T00:01:00"}]
+
+
+@pytest.mark.parametrize(
+    ("mark", "suffix"),
+    [(None, "TIME"), ({"is_copy": False}, "TIME"), ({}, "TIME"), ({"is_copy": True}, "load")],
+    ids=["never restored", "restored", "restored by 1.2", "loaded"],
+)
+def test_only_a_loaded_copy_is_set_aside_where_a_later_load_deletes_it(mark, suffix):
+    restored = None if mark is None else {"source": "60", "time": 90, **mark}
+    (entry,) = plan("shop_media", "test_media", restored=restored).hosts["m1"]
+    assert entry["aside"] == f"test_media.before.{suffix}"
 
 
 @pytest.mark.parametrize(

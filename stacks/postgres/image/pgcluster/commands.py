@@ -35,6 +35,7 @@ class Request:
     dry: bool = False
     database: str = ""
     from_database: str = ""
+    is_sample: bool = False  # the data is a copy of another stack's, as staging gets it
     dump_bytes: int = 0  # the size of the dump that follows the request on standard input
     stack: str = ""
     node: str = ""
@@ -148,7 +149,7 @@ def _restore(settings: Settings, request: Request) -> Response:
         lines = [f"database {name}: {request.did('restored')} {how} {target.at.isoformat()}"]
         if request.dry:
             recovery.check(primary, target, databases.size(primary, origin))
-        elif kept := restore.restore(primary, name, origin, target):
+        elif kept := restore.restore(primary, name, origin, target, request.is_sample):
             lines.append(f"The replaced database is kept as {kept}.")
     return Response(True, lines)
 

@@ -13,6 +13,10 @@ from .recovery import Target
 from .sql import Session, quoted
 from .system import ClusterError, timestamp
 
+# The comment of a database that `volume load` has filled.
+_SAMPLE = "filled by volume load"
+_COMMENT = "SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = %s"
+
 
 def target_now(primary: Session) -> Target:
     return Target(*primary.run("SELECT now(), pg_create_restore_point('now')")[0])
@@ -41,8 +45,11 @@ def target_before(primary: Session, name: str, release: int) -> Target:
     return points[release]
 
 
-def restore(primary: Session, name: str, origin: str, target: Target) -> str:
-    """Fill `name` from `origin`. Return the replaced database's new name, or "" without one."""
+def restore(primary: Session, name: str, origin: str, target: Target, is_sample: bool) -> str:
+    """Fill `name` from `origin`. Return the replaced database's new name, or "" without one.
+
+    Of the samples that other samples have replaced, only the last is kept.
+    """
     databases.lock(primary, name)
     with (
         recovery.recovered(primary, target, databases.size(primary, origin)) as scratch,
@@ -62,7 +69,13 @@ def restore(primary: Session, name: str, origin: str, target: Target) -> str:
         except ClusterError as error:
             advice = _way_out(target) if origin == name else ""
             raise ClusterError(f"{error}\n{name} is unchanged. {advice}") from None
-        return swap(primary, name, incoming)
+        if not is_sample:
+            return swap(primary, name, incoming)
+        primary.run(f"COMMENT ON DATABASE {quoted(incoming)} IS %s", _SAMPLE)
+        if primary.value(_COMMENT, name) != _SAMPLE:
+            return swap(primary, name, incoming)
+        databases.drop(primary, f"{name}{COPY}load")
+        return swap(primary, name, incoming, "load")
 
 
 def _way_out(target: Target) -> str:
@@ -95,10 +108,10 @@ def _rename(scratch: Session, origin: str, name: str) -> None:
     scratch.run(f"ALTER ROLE {old} RENAME TO {new}; ALTER DATABASE {old} RENAME TO {new}")
 
 
-def swap(primary: Session, name: str, incoming: str) -> str:
+def swap(primary: Session, name: str, incoming: str, suffix: str = "") -> str:
     """Rename both databases in one transaction."""
     replaced = primary.value("SELECT oid FROM pg_database WHERE datname = %s", name)
-    kept = f"{name}{COPY}{timestamp()}" if replaced else ""
+    kept = f"{name}{COPY}{suffix or timestamp()}" if replaced else ""
     renames = [(name, kept), (incoming, name)] if replaced else [(incoming, name)]
     script = ";".join(f"ALTER DATABASE {quoted(a)} RENAME TO {quoted(b)}" for a, b in renames)
     disconnect = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datid = %s"
