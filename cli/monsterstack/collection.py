@@ -8,6 +8,7 @@ from pathlib import Path
 
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import SKIPPABLE
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import (
     closest,
     table_lines,
@@ -38,6 +39,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcomma
 __all__ = [
     "NAME_PATTERN",
     "PROGRAM",
+    "SKIPPABLE",
     "STACK_VARIABLES",
     "TABLE",
     "Invocation",

@@ -9,13 +9,14 @@ import shlex
 import shutil
 import sys
 import sysconfig
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import NoReturn
 
 import click
 
+from . import dry_apply
 from .access import without_secret
 from .collection import STACK_VARIABLES, Invocation
 from .project import Project
@@ -40,6 +41,10 @@ def run(request: Request, project: Project) -> NoReturn:
     if sys.flags.ignore_environment:  # pipx starts its programs with -E
         warnings = [f"-W{one}" for one in settings["PYTHONWARNINGS"].split(",") if one]
         command = [sys.executable, "-E", *warnings, *command]
+    if request.command.playbook == "site.yml" and request.dry_run and not request.tags:
+        sys.exit(
+            dry_apply.run(command, lambda passed: os.environ | _settings(request, project, passed))
+        )
     os.execve(command[0], command, {**os.environ, **settings})
 
 
@@ -107,7 +112,7 @@ def project_settings(project: Project) -> dict[str, str]:
     return settings
 
 
-def _settings(request: Request, project: Project) -> dict[str, str]:
+def _settings(request: Request, project: Project, passed: Sequence[str] = ()) -> dict[str, str]:
     """Return the environment variables to add."""
     settings = project_settings(project)
     if request.command.playbook == "init.yml":
@@ -118,5 +123,7 @@ def _settings(request: Request, project: Project) -> dict[str, str]:
     stack = {name: request.values[name] for name in STACK_VARIABLES if name in request.values}
     quiet = request.command.only_reads(request.values)
     invocation = Invocation(request.access.repeatable(), stack, list(request.replicas), quiet)
-    invocation = replace(invocation, yes=request.yes, verbose=bool(request.verbosity))
+    invocation = replace(
+        invocation, yes=request.yes, verbose=bool(request.verbosity), passed=passed
+    )
     return settings | invocation.environment()

@@ -76,7 +76,7 @@ class Invocation:
     `access` has the options that select and open the cluster, and `stack` the STACK_VARIABLES, both
     as the user typed them. `scaled` has the services that `monsterstack scale` was given. With
     `quiet`, the run ends without Ansible's recap. With `yes`, the playbook asks no question.
-    With `verbose`, a release prints its details too.
+    With `verbose`, a release prints its details too. A dry run skips the checks in `passed`.
     """
 
     access: Sequence[str] = ()
@@ -85,6 +85,7 @@ class Invocation:
     quiet: bool = False
     yes: bool = False
     verbose: bool = False
+    passed: Sequence[str] = ()
 
     def environment(self) -> dict[str, str]:
         return {INVOCATION_VARIABLE: json.dumps(asdict(self))}

@@ -10,6 +10,7 @@ from typing import Any
 from ...module_utils.model.check_names import VARIABLE
 from ...module_utils.model.run import flag, names_in
 from ...module_utils.model.text import listed_in
+from ..output.subcommands import Invocation
 
 RECOVERS = "preflight_recovers"  # restore.yml and recover.yml set it for their releases
 
@@ -30,4 +31,6 @@ def skip_checks(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:
     nodes = [*groups.get("managers", ()), *groups.get("workers", ())]
     places = [task_vars, *(hostvars[name] for name in nodes if name in hostvars)]
     values = [templar.template(one[VARIABLE]) for one in places if VARIABLE in one]
+    if flag(task_vars, "ansible_check_mode") and (invocation := Invocation.current()):
+        values.append(list(invocation.passed))
     return sorted({name for value in values for one in listed_in(value) for name in names_in(one)})
