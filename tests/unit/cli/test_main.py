@@ -430,6 +430,7 @@ def test_the_commands_of_the_alerts_work_in_a_project():
 
 
 @starts_ansible
+@pytest.mark.extended
 def test_a_new_project_works_from_a_subfolder(project, monkeypatch):
     done = start("init", "my shop", "--stack", "shop", "--collection-url", "file:///unused")
     assert done.returncode == 0, done.stdout

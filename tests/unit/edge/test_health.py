@@ -59,6 +59,7 @@ CASES = {
 
 @pytest.mark.parametrize(("own", "other", "spare", "healthy"), CASES.values(), ids=CASES)
 @pytest.mark.waits
+@pytest.mark.extended
 def test_a_node_is_unhealthy_only_if_its_own_proxy_hangs(
     program: Any,
     monkeypatch: pytest.MonkeyPatch,

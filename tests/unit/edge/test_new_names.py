@@ -47,6 +47,7 @@ def test_a_new_host_name_replaces_only_the_edges_name_and_tls_secrets(tmp_path, 
 @pytest.mark.parametrize(
     ("host", "options", "expected"), [("shop.test", [], ["shop"]), ("store.test", ["--check"], [])]
 )
+@pytest.mark.extended
 def test_a_covered_host_name_or_a_dry_run_does_not_redeploy_the_edge(
     tmp_path, monkeypatch, host, options, expected
 ):

@@ -217,6 +217,7 @@ def test_the_tag_images_looks_the_images_up_and_deploys_nothing(tmp_path):
     assert done.order("_image_info", "_stack_release", "docker_stack") == ["_image_info"]
 
 
+@pytest.mark.extended
 def test_one_run_deploys_and_records_several_stacks_of_a_repository(tmp_path):
     git = ["git", "-C", tmp_path, "-c", "user.name=Ann", "-c", "user.email=ann@example.org"]
     subprocess.run([*git, "init", "--quiet"], check=True)

@@ -43,6 +43,7 @@ def test_an_ignore_file_in_utf_16_is_rejected_and_stays_as_it_is(tmp_path):
 
 
 @pytest.mark.waits
+@pytest.mark.extended
 def test_the_command_needs_no_locale(tmp_path):
     output = run(tmp_path, *COMMAND, "init", "shop", **CLONE, LC_ALL="C")
     assert "created ansible.cfg" in output
