@@ -198,6 +198,7 @@ CONTAINERS = (
     replace(_PYTHON, name=_PAGE.name, tag="slim", command=("python3", "-m", "http.server", "5000")),
     *monitoring.CONTAINERS,
     postgres.BASE,
+    postgres.NEXT,
     applications.MINIFLUX,
     *_UPSTREAM,
     *bases.containers(_UPSTREAM[-1]),

@@ -21,6 +21,15 @@
       stack: "{{ __stack }}"
       service: "{{ service }}"
   tasks:
+    - name: Upgrade the stack postgres
+      when: __stack == 'postgres'
+      block:
+        - name: Copy and switch its members
+          ansible.builtin.include_tasks: tasks/postgres_upgrade.yml
+
+        - name: End the upgrade of the stack postgres
+          ansible.builtin.meta: end_host
+
     - name: Find the service
       monsterstack.swarm._database_upgrade:
         state: located

@@ -103,7 +103,7 @@ command_groups:
       details: It loads production's data into staging, releases your files there, and times the migration. It then
         requests the routes with the images that production runs. Production is only read.
     deploy --upgrade-database:
-      examples: [deploy --upgrade-database db]
+      examples: [deploy --upgrade-database db, deploy --upgrade-database member --stack postgres]
       details: Write the new version into the Compose file first. The stack stops while its data is copied and compared.
         The old data stays in a volume of its own.
     rollback:

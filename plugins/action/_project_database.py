@@ -143,9 +143,12 @@ class ActionModule(ControllerAction):
                 raise CopyError(NO_MEMBER)
             return []
         packages = Path(context.locate(POSTGRES)["folder"], "image/packages.txt")
-        added = (context.values.get("postgres_env") or {}).get("PACKAGES") or ""
+        env = context.values.get("postgres_env") or {}
         own = packages.read_text("utf-8") if packages.exists() else ""
-        return database_target.check_unbuilt(database, f"{own} {added}")
+        server = f"postgresql-{env['POSTGRES_VERSION']}" if "POSTGRES_VERSION" in env else ""
+        return database_target.check_unbuilt(
+            database, f"{own} {server} {env.get('PACKAGES') or ''}"
+        )
 
     def _rehearse(self, files: Mapping[Path, str]) -> None:
         """Make the dry runs of `_release` with the planned files. Raises ValueError."""

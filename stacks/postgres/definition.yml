@@ -7,8 +7,10 @@ stack_definition:
     + (['restore-from.yml'] if stack_env.RESTORE_FROM else [])
     + (['restore-from-path.yml'] if stack_env.RESTORE_FROM.startswith('/') else [])
     + (['packages.yml'] if stack_env.PACKAGES else [])
+    + (['version.yml'] if stack_env.POSTGRES_VERSION | string != '17' else [])
+    + (['upgrade.yml'] if postgres_is_upgrade | default(false) else [])
     + (['monitored.yml'] if 'monitoring' in stacks | default([]) + stacks | default([]) | map(attribute='name', default='') else []) }}"
-  before: [check]
+  before: "{{ ['check'] + (['upgrade'] if postgres_is_upgrade | default(false) else []) }}"
   # Only the members and the applications' proxies are in it.
   shared_networks: [postgres]
   secrets:

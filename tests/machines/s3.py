@@ -80,6 +80,16 @@ def server(
         process.wait()
 
 
+@contextlib.contextmanager
+def kept_in(folder: Path, ca: Path, address: str) -> Iterator[str]:
+    """Yield a restic repository whose data outlives the run. `ca` gets its certificate."""
+    folder.mkdir(parents=True, exist_ok=True)
+    if not ca.exists():
+        ca.write_text(certificate(folder / "s3.key", address))
+    with server(folder / "s3", address, 9000, folder / "s3.key") as url:
+        yield f"s3:{url}/backups"
+
+
 def create_bucket(url: str, tls: Path) -> None:
     command = ["curl", "-fsS", "--noproxy", "*", "--retry", "5", "--cacert", str(tls), "-X", "PUT"]
     command += ["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", ":".join(LOGIN.values()), url]

@@ -20,7 +20,8 @@ def built(base, root):
     layer = mirror.parts(base)[1]
     subprocess.run(["tar", "-C", root, "--numeric-owner", "-xf", layer], check=True)
     shutil.copytree(FOLDER / "image", root / "srv", dirs_exist_ok=True)
-    subprocess.run(["chroot", root, "sh", "/srv/install.sh"], env=ENVIRONMENT, check=True)
+    arguments = {**ENVIRONMENT, "POSTGRES_VERSION": base.tag}
+    subprocess.run(["chroot", root, "sh", "/srv/install.sh"], env=arguments, check=True)
     (root / "run/secrets").mkdir()
     (root / "etc/hosts").write_text("127.0.0.1 localhost\n")
     (root / "etc/resolv.conf").write_text(f"nameserver {GATEWAY}\noptions timeout:1\n")

@@ -20,8 +20,5 @@ def blog():
 @pytest.fixture(scope="session")
 def bucket():
     """The restic repository on a real S3 server, whose data outlives the run."""
-    address, tls = str(cluster().machines.host_address), HOME / "s3.key"
-    if not S3_CA.exists():
-        S3_CA.write_text(s3.certificate(tls, address))
-    with s3.server(HOME / "s3", address, 9000, tls) as url:
-        yield f"s3:{url}/backups"
+    with s3.kept_in(HOME, S3_CA, str(cluster().machines.host_address)) as repository:
+        yield repository

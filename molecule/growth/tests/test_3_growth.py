@@ -12,6 +12,7 @@ from tests.machines.growth import FROM_THE_MIRROR, VARIABLES, move_figures, orde
 pytestmark = [pytest.mark.machines, pytest.mark.usefixtures("bucket")]
 
 MOVE = ("move-database", "db", "--yes")
+UPGRADE = ("deploy", "--upgrade-database", "member", "--stack", "postgres", "--yes")
 OVERRIDE, DEFINITION = "stacks/shop/compose.postgres.yml", "stacks/shop/definition.yml"
 # The job has a wrong login, so it fails without a write.
 BREAKS_THE_JOB = """\
@@ -161,12 +162,29 @@ def test_a_power_loss_of_the_primary_loses_no_commit_and_no_earlier_upload(shop,
     assert_working(shop)
 
 
+def test_three_members_keep_every_order_through_a_major_upgrade(shop):
+    shop.edit(f"{VARIABLES}/lab/postgres.yml", 'patroni:17"', 'patroni:18", POSTGRES_VERSION: 18')
+    shop.commit("Upgrade PostgreSQL")
+    assert "--upgrade-database" in shop.run("deploy", "--stack", "postgres").errors
+    assert shop.change_nothing(*UPGRADE, "--dry-run").changed
+    with orders(shop):
+        run = shop.succeed(*UPGRADE)
+        postgres.wait_for_members()
+        assert_working(shop)
+    note("growth", "upgrade", seconds=run.seconds)
+    version = postgres.inside(
+        postgres.primary(), postgres.MEMBER, "psql -Atc 'SHOW server_version'"
+    )
+    assert version.startswith("18.")
+    assert shop.change_nothing(*UPGRADE).changed == 0
+
+
 def test_a_clone_brings_the_moved_database_back_on_one_new_server(shop, tmp_path):
     shop.succeed("postgres", "backup")
     cluster().lab("wipe", *(node.name for node in cluster().nodes))
     cluster().lab("on", cluster().managers[0].name)
     clone = shop.clone(tmp_path / "shop")
-    clone.git("checkout", "HEAD~", "--", "inventory/hosts.yml")
+    clone.git("checkout", "HEAD~2", "--", "inventory/hosts.yml")
     clone.succeed("apply", "--data", "lost")
     clone.assert_intact()
     assert_working(clone)

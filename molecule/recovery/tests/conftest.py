@@ -27,9 +27,5 @@ def bucket(old, new):
     swarm = "test ! -e /var/lib/docker/swarm/state.json || echo used"
     if not (old.run(swarm) or new.run(swarm)):
         shutil.rmtree(HOME, ignore_errors=True)
-    HOME.mkdir(parents=True, exist_ok=True)
-    address, tls = str(cluster().machines.host_address), HOME / "s3.key"
-    if not S3_CA.exists():
-        S3_CA.write_text(s3.certificate(tls, address))
-    with s3.server(HOME / "s3", address, 9000, tls) as url:
-        yield f"s3:{url}/backups"
+    with s3.kept_in(HOME, S3_CA, str(cluster().machines.host_address)) as repository:
+        yield repository

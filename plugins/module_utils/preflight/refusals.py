@@ -382,6 +382,8 @@ def _into_instance(asked: Asked) -> list[str]:
 
 
 def _upgrade_database(asked: Asked) -> list[str]:
+    if asked.stack.name == "postgres" and asked.typed.get("service") != "member":
+        return ["In the stack postgres, the databases' service is member: -e service=member."]
     return [] if "service" in asked.typed else ["Name the PostgreSQL service: -e service=db."]
 
 

@@ -25,7 +25,8 @@ def check_unbuilt(database: Database, packages: str) -> list[str]:
     """Return warnings for an image with these Debian packages. Raises CopyError."""
     versions = re.findall(r"(?<!\S)postgresql-(\d+)(?!\S)", packages)
     version = max(map(int, versions), default=database.version)
-    others = set(re.findall(r"\S*postg\S*", packages)) - {f"postgresql-{VERSION}", PACKAGE}
+    others = set(re.findall(r"\S*postg\S*", packages)) - {PACKAGE}
+    others -= {f"postgresql-{number}" for number in versions}
     # Only the built image tells what further packages contain.
     is_open = bool(others or not versions)
     unknown = sorted(set(database.extensions) - set(EXTENSIONS)) if is_open else []

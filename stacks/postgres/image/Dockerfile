@@ -5,6 +5,7 @@ COPY . /srv/
 # A new tag installs Debian's current packages.
 ARG VERSION
 ARG PACKAGES=""
+ARG POSTGRES_VERSION=17
 RUN sh /srv/install.sh
 USER 999:999
 ENTRYPOINT ["tini", "--", "pgcluster"]

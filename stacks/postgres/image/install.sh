@@ -9,12 +9,19 @@ if wrong=$(tr -s '[:space:]' '\n' </srv/added-packages | grep -Evx '([a-z0-9][a-
   exit 1
 fi
 
+version=${POSTGRES_VERSION:-17}
+sed -i "s/^postgresql-17/postgresql-$version/" /srv/packages.txt
+
 with_packages() { cat /srv/packages.txt /srv/added-packages | xargs "$@"; }
 
 if ! with_packages dpkg --status >/dev/null 2>&1; then
   mkdir -p /etc/postgresql-common/createcluster.d
   echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/none.conf
   apt-get update
+  if ! apt-cache show "postgresql-$version" >/dev/null 2>&1; then
+    echo "postgres_env.DEBIAN_IMAGE: it has no PostgreSQL $version. Name a Debian release that has it." >&2
+    exit 1
+  fi
   with_packages env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends
   rm -rf /var/lib/apt/lists/*
 fi
@@ -29,7 +36,7 @@ install -d /repository /restore-from
 rm -rf /etc/pgbackrest /run/postgresql
 ln -sf /tmp/pgbackrest.conf /etc/pgbackrest.conf
 ln -s /tmp /run/postgresql
-ln -s /usr/lib/postgresql/*/bin/* /usr/local/bin/
+ln -s "/usr/lib/postgresql/$version"/bin/* /usr/local/bin/
 
 cat >/usr/local/bin/pgcluster <<'END'
 #!/bin/sh

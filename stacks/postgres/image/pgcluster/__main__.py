@@ -1,4 +1,4 @@
-"""pgcluster member | etcd | check | dump, or one of COMMANDS with JSON as input and output."""
+"""pgcluster member | etcd | check | upgrade | dump, or one of COMMANDS, with JSON in and out."""
 
 from __future__ import annotations
 
@@ -9,12 +9,16 @@ import sys
 import threading
 from dataclasses import asdict
 
-from . import directory, etcd, export, member, ownership, parameters, repository
+from . import directory, etcd, export, member, ownership, parameters, repository, upgrade_copy
 from .commands import COMMANDS, Request
 from .settings import Settings
 from .system import ClusterError, OtherMemberError, log
 
 OTHER_MEMBER = 3  # the exit code after which the playbooks try the next member
+
+
+def _clean_up_when_stopped() -> None:
+    signal.signal(signal.SIGTERM, lambda number, _frame: sys.exit(128 + number))
 
 
 def main(command: str) -> int:
@@ -31,13 +35,18 @@ def main(command: str) -> int:
             directory.serve()
         case "check":
             settings = Settings.read()
+            if not os.environ.get("IS_UPGRADE"):
+                upgrade_copy.check_version()
             parameters.check(settings.parameters)
             if settings.repository or settings.restore_from:
                 repository.check(settings)
             if settings.repository:
                 ownership.check_not_origin(settings)
+        case "upgrade":
+            _clean_up_when_stopped()
+            upgrade_copy.upgrade(Settings.read())
         case "dump":
-            signal.signal(signal.SIGTERM, lambda number, _frame: sys.exit(128 + number))
+            _clean_up_when_stopped()
             request = Request(**json.load(sys.stdin))
             export.export(Settings.read(), request.database, request.time)
         case name if name in COMMANDS:

@@ -26,6 +26,16 @@ def stack_of(name: str) -> str:
     return name.rpartition("_")[0]
 
 
+def owner_of(name: str) -> str:
+    """Return the role of a database or of a kept copy."""
+    return name.partition(COPY)[0]
+
+
+def closed(session: Session) -> list[str]:
+    """Return the databases that an upgrade has closed."""
+    return [row[0] for row in session.run("SELECT datname FROM pg_database WHERE datconnlimit = 0")]
+
+
 def names(session: Session) -> list[str]:
     return [row[0] for row in session.run("SELECT datname FROM pg_database WHERE oid >= 16384")]
 
@@ -50,7 +60,7 @@ def has_role(session: Session, name: str) -> bool:
 
 def lock(session: Session, name: str) -> None:
     """Reserve a database and its copies until the session ends."""
-    if not session.value("SELECT pg_try_advisory_lock(hashtext(%s))", name.partition(COPY)[0]):
+    if not session.value("SELECT pg_try_advisory_lock(hashtext(%s))", owner_of(name)):
         raise ClusterError(f"Another command, such as a restore, works on {name}. Wait for it.")
 
 
@@ -71,12 +81,12 @@ def provide(session: Session, name: str, password: str) -> None:
 
 
 def with_copies(session: Session, name: str) -> list[str]:
-    return sorted(found for found in names(session) if name in (found, found.partition(COPY)[0]))
+    return sorted(found for found in names(session) if name in (found, owner_of(found)))
 
 
 def drop(session: Session, name: str) -> None:
     """Drop a database or a copy, and the role with the last of them."""
-    owner = name.partition(COPY)[0]
+    owner = owner_of(name)
     session.run(f"DROP DATABASE IF EXISTS {quoted(name)} WITH (FORCE)")
     if not with_copies(session, owner) and has_role(session, owner):
         # Default privileges that the role has set in the database postgres would keep it.

@@ -12,13 +12,11 @@ from urllib.parse import urlsplit
 
 from . import etcd, pages, patroni
 
-_PREFIX = "/service/postgres/"
-
 
 @functools.lru_cache(maxsize=1)
 def _page(_second: int) -> str:
     """Return the leader in the form of Patroni's /cluster. All proxies share one read a second."""
-    values = etcd.local_values(_PREFIX)
+    values = etcd.local_values(etcd.PATRONI)
     entry = values.get(f"members/{values.get('leader', '')}")
     hosts = [urlsplit(json.loads(entry)["api_url"]).hostname] if entry else []
     return json.dumps({"members": [{"role": "leader", "host": host} for host in hosts]})

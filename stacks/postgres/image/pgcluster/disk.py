@@ -6,8 +6,15 @@ import functools
 import re
 from pathlib import Path
 
+from . import wal
 from .lineage import Lineage, Position, lsn, timeline_of
 from .system import PGDATA, run
+
+
+def initdb_options() -> list[str]:
+    """The builtin collation never changes with the C library, so no image can break indexes."""
+    locale = ["encoding=UTF8", "locale-provider=builtin", "locale=C.UTF-8"]
+    return [*locale, f"wal-segsize={wal.NEW_SEGMENT_MIB}", "data-checksums"]
 
 
 def is_complete(folder: Path) -> bool:
@@ -15,8 +22,12 @@ def is_complete(folder: Path) -> bool:
     return (folder / "global/pg_control").exists()
 
 
-def _control() -> dict[str, str]:
-    return dict(re.findall(r"(.+?): +(.*)", run("pg_controldata", PGDATA)))
+def _control(folder: Path = PGDATA) -> dict[str, str]:
+    return dict(re.findall(r"(.+?): +(.*)", run("pg_controldata", folder)))
+
+
+def identifier(folder: Path) -> str:
+    return _control(folder)["Database system identifier"]
 
 
 @functools.cache

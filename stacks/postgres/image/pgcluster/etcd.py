@@ -20,6 +20,7 @@ from .system import CREATE_ETCD, ETCD_TASKS, VOLUME, ClusterError, log
 DATA = VOLUME / "etcd"
 CLIENT_PORT, PEER_PORT = 2379, 2380
 MOST_VOTERS = 3
+PATRONI = "/service/postgres/"  # the prefix of Patroni's keys
 
 
 @dataclass(frozen=True)
@@ -82,8 +83,22 @@ def voters() -> list[Peer]:
     return [peer for peer in quorum()[1] if not peer.learner]
 
 
-def has_key(key: str) -> bool:
-    return "kvs" in _post(quorum()[0], "kv/range", key=base64.b64encode(key.encode()).decode())
+def _on_keys(operation: str, **texts: str) -> Any:
+    body = {name: base64.b64encode(text.encode()).decode() for name, text in texts.items()}
+    return _post(quorum()[0], f"kv/{operation}", **body)
+
+
+def value(key: str) -> str | None:
+    entries = _on_keys("range", key=key).get("kvs")
+    return base64.b64decode(entries[0].get("value", "")).decode() if entries else None
+
+
+def put(key: str, text: str) -> None:
+    _on_keys("put", key=key, value=text)
+
+
+def delete(key: str) -> None:
+    _on_keys("deleterange", key=key)
 
 
 def local_values(prefix: str) -> dict[str, str]:
@@ -92,8 +107,8 @@ def local_values(prefix: str) -> dict[str, str]:
     answer = _post("127.0.0.1", "kv/range", key=first, range_end=end, serializable=True)
     values = {}
     for entry in answer.get("kvs", ()):
-        key, value = (base64.b64decode(entry.get(part, "")).decode() for part in ("key", "value"))
-        values[key.removeprefix(prefix)] = value
+        key, text = (base64.b64decode(entry.get(part, "")).decode() for part in ("key", "value"))
+        values[key.removeprefix(prefix)] = text
     return values
 
 
@@ -192,8 +207,8 @@ def serve() -> NoReturn:
         "snapshot-count": 5000,  # the log since the last snapshot stays in memory
         "log-level": "error",
         **security,
-        **{f"peer-{name}": value for name, value in security.items()},
+        **{f"peer-{name}": text for name, text in security.items()},
         **_initial_options(host),
     }
     subprocess.run(["setsid", "--fork", "pgcluster", "beside-etcd"], check=True)
-    os.execvp("etcd", ["etcd", *(f"--{name}={value}" for name, value in options.items())])
+    os.execvp("etcd", ["etcd", *(f"--{name}={text}" for name, text in options.items())])

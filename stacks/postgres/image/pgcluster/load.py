@@ -17,7 +17,7 @@ from typing import IO
 from . import databases, dumps, entries, extensions, loadable, recovery, restore, space, transfer
 from .entries import Entry
 from .recovery import SCRATCH
-from .sql import Session, quoted
+from .sql import PSQL, Session, quoted
 from .system import ClusterError, locked, run
 
 _ERRORS = SCRATCH / "psql.log"
@@ -135,11 +135,9 @@ class _Loader:
 
     def _send(self, lines: Iterable[bytes]) -> None:
         if self._psql is None:
-            # An error's details would quote the dump's rows.
-            options = ("--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1", "--set=VERBOSITY=terse")
             with _ERRORS.open("w") as errors:
                 self._psql = subprocess.Popen(
-                    ["psql", *options, self._incoming.name],
+                    [*PSQL, self._incoming.name],
                     stdin=subprocess.PIPE,
                     stdout=subprocess.DEVNULL,
                     stderr=errors,

@@ -31,7 +31,7 @@ from . import (
     system,
     timelines,
     tls,
-    wal,
+    upgrade_switch,
 )
 from .settings import Settings
 from .sql import Session
@@ -51,10 +51,8 @@ def _bootstrap(settings: Settings) -> dict[str, Any]:
     if rebuild.from_repository(settings):
         method = {"command": f"mv --no-target-directory {rebuild.DATA} {PGDATA}", "no_params": True}
         return {**section, "method": "repository", "repository": method}
-    # The builtin collation never changes with the C library, so a new image cannot break indexes.
-    locale = [{"encoding": "UTF8"}, {"locale-provider": "builtin"}, {"locale": "C.UTF-8"}]
-    segments = {"wal-segsize": str(wal.NEW_SEGMENT_MIB)}
-    return {**section, "initdb": [*locale, segments, "data-checksums"]}
+    options = (option.partition("=") for option in disk.initdb_options())
+    return {**section, "initdb": [{name: value} if value else name for name, _, value in options]}
 
 
 def _postpone_log_sampling(configuration: dict[str, Any]) -> None:
@@ -166,6 +164,7 @@ def serve(settings: Settings) -> int:
         repository.configure(settings)
     etcd.wait_for_quorum()  # without it, Patroni exits at its start
     _clear_interrupted_work()
+    upgrade_switch.switch()
     if CATCH_UP.exists():
         rebuild.catch_up(settings)
     configuration = patroni.configuration(settings, address)

@@ -225,7 +225,7 @@ def is_paused() -> bool:
     return bool(json.loads(request("GET", "/config")).get("pause"))
 
 
-def members() -> list[Member]:
+def members(host: str = "127.0.0.1") -> list[Member]:
     """Return the members that have reported to etcd within the last 20 seconds."""
     roles = {"leader": Role.PRIMARY, "quorum_standby": Role.SYNCHRONOUS}
     return [
@@ -238,7 +238,7 @@ def members() -> list[Member]:
             pending_restart=entry.get("pending_restart", False),
             parameters=entry.get("tags", {}).get("parameters", ""),
         )
-        for entry in json.loads(request("GET", "/cluster"))["members"]
+        for entry in json.loads(request("GET", "/cluster", host=host))["members"]
     ]
 
 

@@ -74,7 +74,7 @@ def clean_up() -> None:
 def catch_up(settings: Settings) -> None:
     """Give the last surviving disk what the archive has beyond it."""
     # An earlier image ignores the marker, so the cluster may be running again.
-    is_new = not etcd.has_key("/service/postgres/initialize")
+    is_new = etcd.value(etcd.PATRONI + "initialize") is None
     if is_new and settings.repository and PGDATA.exists():
         try:
             _catch_up(repository.contents())

@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from pathlib import Path
 
+from . import ownership, versions
 from .lineage import Lineage, Position, lsn, timeline_of
 from .settings import Settings, cluster_key
 from .system import PGDATA, RUNTIME, ClusterError, log, reporting, run, used_bytes
@@ -47,6 +48,7 @@ class Backup:
     finished: int
     size: int
     damaged: bool
+    version: int
 
     @property
     def first_target(self) -> str:
@@ -55,11 +57,16 @@ class Backup:
 
 @dataclass(frozen=True)
 class Contents:
-    """The backups, oldest first, and the WAL archive's folder and highest segment."""
+    """The backups, oldest first, and the WAL archive's folder and highest segment.
+
+    They are those of the last backup's major version. `writer` is the system identifier of the
+    cluster that may archive there.
+    """
 
     backups: list[Backup]
     folder: str
     last_segment: str
+    writer: int = 0
 
     @property
     def timeline(self) -> int:
@@ -221,6 +228,9 @@ def contents() -> Contents:
         # Later lines quote the request's headers, or undecipherable data.
         reason = status["message"].splitlines()[0]
         raise ClusterError(f"The repository cannot be read: {reason} {_remedy(status['message'])}")
+    clusters = {cluster["id"]: cluster for cluster in stanza["db"]}
+    newest = max(clusters, default=0)
+    last = stanza["backup"][-1]["database"]["id"] if stanza["backup"] else newest
     found = [
         Backup(
             label=entry["label"],
@@ -231,11 +241,15 @@ def contents() -> Contents:
             finished=entry["timestamp"]["stop"],
             size=entry["info"]["size"],
             damaged=entry.get("error", False),
+            version=int(clusters[last]["version"]),
         )
         for entry in stanza["backup"]
+        if entry["database"]["id"] == last
     ]
-    archive = stanza["archive"][-1] if stanza["archive"] else {"id": "", "max": ""}
-    return Contents(found, f"archive/postgres/{archive['id']}", archive["max"] or "")
+    archives = (archive for archive in stanza["archive"] if archive["database"]["id"] == last)
+    archive = next(archives, {"id": "", "max": ""})
+    writer = clusters[newest]["system-id"] if clusters else 0
+    return Contents(found, f"archive/postgres/{archive['id']}", archive["max"] or "", writer)
 
 
 def _remedy(message: str) -> str:
@@ -257,6 +271,7 @@ def _remedy(message: str) -> str:
 
 def fetch(backup: Backup, timeline: int, folder: Path, *options: str) -> None:
     """Put a backup's files into a folder. Those of an interrupted attempt are not fetched again."""
+    versions.require(backup.version, "The last backup")
     if (folder / "backup.manifest").exists() or (folder / "PG_VERSION").exists():
         (folder / "postmaster.pid").unlink(missing_ok=True)
         options = (*options, "--delta")
@@ -277,8 +292,11 @@ def fetch(backup: Backup, timeline: int, folder: Path, *options: str) -> None:
 
 def back_up(now: float) -> None:
     """Back up this member, which must be the primary: fully once a week, else the differences."""
-    has_full = any(backup.full and now - backup.started < 7 * DAY for backup in backups())
-    run("pgbackrest", "--stanza=postgres", "stanza-create")
+    found = contents()
+    own = [backup for backup in found.backups if backup.version == versions.of_image()]
+    has_full = any(backup.full and now - backup.started < 7 * DAY for backup in own)
+    is_upgraded = ownership.is_predecessor(found.writer)
+    run("pgbackrest", "--stanza=postgres", "stanza-upgrade" if is_upgraded else "stanza-create")
     run("pgbackrest", "--stanza=postgres", f"--type={'diff' if has_full else 'full'}", "backup")
     found = contents()
     if found.timeline > found.backups[-1].end.timeline:

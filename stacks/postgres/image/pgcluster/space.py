@@ -6,6 +6,7 @@ import contextlib
 import http.client
 import re
 import shutil
+from collections.abc import Sequence
 
 from . import metrics, patroni
 from .settings import Settings
@@ -14,11 +15,14 @@ from .system import VOLUME, ClusterError, log
 SPARE_BYTES = 2**30  # the default of max_wal_size
 
 
-def check(here: int, on_others: int = 0) -> None:
-    """Raise ClusterError unless this member and each other one can take so many more bytes."""
+def check(here: int, on_others: int = 0, members: Sequence[patroni.Member] = ()) -> None:
+    """Raise ClusterError unless this member and each other one can take so many more bytes.
+
+    A job has no Patroni to ask, so it gives the `members`.
+    """
     node = Settings.read().node
     left = {node: shutil.disk_usage(VOLUME).free - here}
-    for member in patroni.members() if on_others else ():
+    for member in (members or patroni.members()) if on_others else ():
         if member.name == node:
             continue
         if (free := _free_bytes(member.host)) is None:

@@ -25,6 +25,8 @@ OPTIONS = (
     "-c log_min_duration_sample=-1 -c log_transaction_sample_rate=0 -c debug_print_parse=off "
     "-c debug_print_rewritten=off -c pg_stat_statements.track=none -c pgaudit.log=none"
 )
+# An error's details would quote rows or a password's hash.
+PSQL = ("psql", "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1", "--set=VERBOSITY=terse")
 
 
 def quoted(name: str) -> str:
@@ -74,6 +76,11 @@ class Session:
         """Return the first column of the first row, or None."""
         rows = self.run(statement, *values)
         return rows[0][0] if rows else None
+
+    def copy(self, statement: str, file: Any) -> None:
+        """Run COPY … TO STDOUT. The method `write` of `file` gets one row at a time."""
+        with _translated_errors(), self._connection.cursor() as cursor:
+            cursor.copy_expert(statement, file)
 
     def environment(self) -> dict[str, str]:
         """Return the variables with which PostgreSQL's programs log in as this session did."""

@@ -6,7 +6,7 @@ import contextlib
 import json
 from dataclasses import dataclass, field
 
-from . import databases, etcd, journal, patroni, proxies
+from . import databases, etcd, journal, patroni, proxies, versions
 from .journal import Chore, LastResult
 from .patroni import Member
 from .proxies import Proxies
@@ -60,6 +60,8 @@ class Status:
     paused: bool = False
     archive: Archive | None = None  # None without a primary
     database_names: list[str] | None = None
+    closed: list[str] = field(default_factory=list)  # the databases that wait for an upgrade
+    version: int = 0
     paths: dict[str, Proxies] = field(default_factory=dict)  # by stack
 
     @classmethod
@@ -75,6 +77,8 @@ class Status:
             with Session(patroni.primary().host) as primary:
                 status.archive = Archive.read(primary)
                 status.database_names = databases.names(primary)
+                status.closed = databases.closed(primary)
+                status.version = primary.value(versions.OF_SERVER)
             status.paths = proxies.check(status.database_names)
         return status
 
@@ -102,6 +106,10 @@ class Status:
         if self.paused:
             remedy = 'If that lasts, see "Restore all databases" in docs/postgres.md.'
             found.append(Finding("error", "postgres-primary", "failover is paused", remedy))
+        if self.closed:
+            problem = f"{', '.join(self.closed)}: closed for a major upgrade"
+            remedy = f"If that was interrupted, run it again: {versions.UPGRADE}"
+            found.append(Finding("error", "postgres-primary", problem, remedy))
         if self.archive is None:
             found.append(Finding("error", "postgres-primary", "no primary takes connections"))
         elif self.has_repository:

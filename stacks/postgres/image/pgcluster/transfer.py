@@ -1,22 +1,28 @@
-"""Copy a database out of the temporary server with pg_dump. Restores and drills both do this."""
+"""Copy a database from one server to another with pg_dump: for restores, drills and upgrades."""
 
 from __future__ import annotations
 
 import contextlib
-import itertools
 import secrets
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import IntEnum, auto
+from pathlib import Path
 
 from . import databases, extensions, loadable, space
 from .databases import COPY
 from .recovery import SCRATCH
-from .sql import Session, quoted
+from .sql import PSQL, Session, quoted
 from .system import reporting, run
 
-DUMP, CONTENTS = SCRATCH / "database.dump", SCRATCH / "database.list"
+DUMP = SCRATCH / "database.dump"
 _INCOMING = f"{COPY}incoming"
+# PostgreSQL 17.12 keeps an internal option for each column. The pg_dump of 18.6 takes it for a
+# user's, and its server rejects it.
+_WITHOUT_INTERNAL_OPTION = (
+    r"/^ALTER .* SET \(pg_attver=[0-9]+\);$/d;"
+    r"/^ALTER .* SET \(.*\);$/s/pg_attver=[0-9]+, |, pg_attver=[0-9]+//"
+)
 _USED_ROLES = """
 SELECT DISTINCT pg_get_userbyid(refobjid) FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
 WHERE datname = %s AND refclassid = 'pg_authid'::regclass
@@ -43,9 +49,10 @@ class Phase(IntEnum):
 
 @dataclass(frozen=True)
 class Incoming:
-    """A database that is being filled, and libpq's variables for a login with its owner's role."""
+    """A database that `dump` fills, and libpq's variables for a login with its owner's role."""
 
     name: str
+    dump: Path
     login: dict[str, str] = field(repr=False)
 
 
@@ -58,6 +65,13 @@ class Entry:
     @property
     def source(self) -> tuple[int, ...]:
         return tuple(map(int, self.line.split()[1:3]))
+
+    @property
+    def kind(self) -> str:
+        """Return the kind's first word, or all of them for rows."""
+        text = self.line.split(maxsplit=3)[3]
+        rows = (kind for kind in ("TABLE DATA", "MATERIALIZED VIEW DATA") if text.startswith(kind))
+        return next(rows, text.split()[0])
 
     def belongs_to(self, role: str) -> bool:
         """An entry without an owner, such as a cast, counts as the role's."""
@@ -85,7 +99,7 @@ def check_space(scratch: Session, name: str, is_replicated: bool = False) -> Non
 
 
 @contextlib.contextmanager
-def receiving(server: Session, name: str) -> Iterator[Incoming]:
+def receiving(server: Session, name: str, dump: Path = DUMP) -> Iterator[Incoming]:
     """Yield an empty database of the role `name`. It is dropped unless it gets renamed."""
     incoming, password = name + _INCOMING, secrets.token_hex()
     login = {"PGHOST": server.host, "PGUSER": incoming, "PGPASSWORD": password}
@@ -94,26 +108,32 @@ def receiving(server: Session, name: str) -> Iterator[Incoming]:
         databases.create(server, incoming, owner=name)
         databases.set_login(server, incoming, server.verifier(password))
         server.run(f"GRANT {quoted(name)} TO {quoted(incoming)}")
-        with reporting(f"copying {name}", lambda: _progress(server, incoming)):
-            yield Incoming(incoming, login)
+        with reporting(f"copying {name}", lambda: _progress(server, incoming, dump)):
+            yield Incoming(incoming, dump, login)
     finally:
         _discard(server, incoming)
 
 
-def _progress(server: Session, incoming: str) -> str:
-    dumped, loaded = DUMP.stat().st_size, databases.size(server, incoming)
+def _progress(server: Session, incoming: str, dump: Path) -> str:
+    dumped, loaded = dump.stat().st_size, databases.size(server, incoming)
     return f"the dump has {dumped // 2**20} MiB, and the new database {loaded // 2**20} MiB"
 
 
 @contextlib.contextmanager
-def copied(scratch: Session, server: Session, name: str) -> Iterator[str]:
-    """Yield the name of a complete copy on the server. It is dropped unless it gets renamed."""
+def copied(
+    scratch: Session, server: Session, name: str, dump: Path = DUMP, is_live: bool = False
+) -> Iterator[str]:
+    """Yield the name of a complete copy on the server. It is dropped unless it gets renamed.
+
+    The source is changed, unless it `is_live`.
+    """
     for (role,) in scratch.run(_USED_ROLES, name):
         if not databases.has_role(server, role):
             server.run(f"CREATE ROLE {quoted(role)} NOLOGIN")
-    with receiving(server, name) as incoming:
+    owner = databases.owner_of(name)
+    with receiving(server, owner, dump) as incoming:
         with Session(scratch.host, name) as source, Session(server.host, incoming.name) as copy:
-            _Copy(source, copy, name, incoming).fill()
+            _Copy(source, copy, owner, incoming, loadable.Steps() if is_live else None).fill()
         _copy_settings(scratch, server, name, incoming.name)
         yield incoming.name
 
@@ -127,11 +147,20 @@ class _Copy:
     """Fills a new database from a dump of the source.
 
     Loading runs the application's functions, so its objects are never loaded as the superuser.
+    With `steps`, the source is not changed.
     """
 
-    def __init__(self, source: Session, copy: Session, name: str, incoming: Incoming) -> None:
+    def __init__(
+        self,
+        source: Session,
+        copy: Session,
+        name: str,
+        incoming: Incoming,
+        steps: loadable.Steps | None,
+    ) -> None:
         self._source, self._copy, self._name = source, copy, name
         self._incoming, self._login = incoming.name, incoming.login
+        self._file, self._steps = incoming.dump, steps
 
     def fill(self) -> None:
         selections, existing = self._create_extensions(), set()
@@ -139,10 +168,12 @@ class _Copy:
         for catalog, oid, schema, owner in self._source.run(_EXTENSION_SCHEMAS, created):
             self._copy.run(f"ALTER SCHEMA {quoted(schema)} OWNER TO {quoted(owner)}")
             existing.add((catalog, oid))
-        changes = loadable.prepare(self._source)
+        changes = loadable.Changes([]) if self._steps else loadable.prepare(self._source)
         for selection in selections:
             self._load([one for one in self._dump(selection) if one.source not in existing])
         self._copy.run("ANALYZE")
+        for statement in self._steps.after() if self._steps else ():
+            self._copy.run(statement)
         changes.revert(self._copy)
 
     def _create_extensions(self) -> list[list[str]]:
@@ -160,23 +191,45 @@ class _Copy:
 
     def _dump(self, selection: list[str]) -> list[Entry]:
         options = ("-Fc", "--compress=zstd", "--no-sync", "--no-subscriptions", *selection)
-        run("pg_dump", *options, "--file", DUMP, self._name, environment=self._source.environment())
-        lines = run("pg_restore", "--list", DUMP).split("\n")
+        name = self._source.value("SELECT current_database()")
+        run("pg_dump", *options, "--file", self._file, name, environment=self._source.environment())
+        lines = run("pg_restore", "--list", self._file).split("\n")
         return [Entry(line) for line in lines if line[:1].isdigit()]
 
     def _load(self, entries: list[Entry]) -> None:
         """Run pg_restore for each series of entries that need the same rights."""
-        command = ("pg_restore", "--exit-on-error", "-d", self._incoming, "--use-list", CONTENTS)
+        series: list[Entry] = []
+        for entry in sorted(entries, key=lambda entry: entry.phase(self._name)):
+            statements = self._steps.before(entry.kind) if self._steps else []
+            is_own = entry.belongs_to(self._name)
+            if series and (statements or is_own != series[0].belongs_to(self._name)):
+                self._restore(series)
+                series = []
+            for statement in statements:
+                self._copy.run(statement)
+            series.append(entry)
+        if series:
+            self._restore(series)
+
+    def _restore(self, series: list[Entry]) -> None:
         # A materialized view over a table with FORCE ROW LEVEL SECURITY needs the last option.
         as_owner = ("--no-owner", f"--role={self._name}", "--enable-row-security")
-        ordered = sorted(entries, key=lambda entry: entry.phase(self._name))
-        for is_own, series in itertools.groupby(ordered, lambda one: one.belongs_to(self._name)):
-            CONTENTS.write_text("".join(f"{entry.line}\n" for entry in series))
-            if is_own:
-                with self._schemas_opened():
-                    run(*command, *as_owner, DUMP, environment=self._login)
-            else:
-                run(*command, DUMP, environment=self._copy.environment())
+        if series[0].belongs_to(self._name):
+            with self._schemas_opened():
+                self._run(series, as_owner, self._login)
+        else:
+            self._run(series, (), self._copy.environment())
+
+    def _run(self, series: list[Entry], options: Sequence[str], login: dict[str, str]) -> None:
+        contents, script = self._file.with_suffix(".list"), self._file.with_suffix(".sql")
+        contents.write_text("".join(f"{entry.line}\n" for entry in series))
+        command = ("pg_restore", f"--use-list={contents}", *options, str(self._file))
+        if not self._steps or series[0].kind == "TABLE DATA":
+            run(*command, "--exit-on-error", "-d", self._incoming, environment=login)
+            return
+        run(*command, "--file", script)
+        run("sed", "-E", "--in-place", _WITHOUT_INTERNAL_OPTION, script)
+        run(*PSQL, "--file", script, self._incoming, environment=login)
 
     @contextlib.contextmanager
     def _schemas_opened(self) -> Iterator[None]:

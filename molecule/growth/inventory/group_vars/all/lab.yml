@@ -9,5 +9,6 @@ lab_containers:
   - library/mariadb:11.8
   - library/postgres:17
   - debian-patroni:17
+  - debian-patroni:18
 # After a restore or a power loss, one slow processor starts all containers at once.
 swarm_heartbeat_period: 20

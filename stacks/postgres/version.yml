@@ -1,0 +1,13 @@
+---
+# Added to docker-stack.yml if POSTGRES_VERSION is not 17.
+services:
+  member:
+    build:
+      context: image
+      args: {POSTGRES_VERSION: "${POSTGRES_VERSION}"}
+    # The job runs only in a release that changes a service.
+    environment: &environment
+      POSTGRES_VERSION: ${POSTGRES_VERSION}
+
+  check:
+    environment: *environment
