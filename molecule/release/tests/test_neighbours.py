@@ -65,7 +65,8 @@ def test_a_running_stack_moves_with_its_next_release_and_loses_no_request(behind
     shop, copy = behind("shop"), behind("shop-copy")
     for stack in (shop, copy):
         stack.write({"web": server(), "api": server()}, {}, routes=routes(stack, "web", "api"))
-        old("ansible-playbook", *stack.words("site.yml"))
+        # That version takes the registry's cheaper hash for another password's.
+        old("ansible-playbook", *stack.words("site.yml", "--tags=stack", new_credentials=True))
     assert {"service shop_web", "stack shop"} <= findings(shop)
     tasks = cluster().stack_tasks("shop")
     shop.succeed()
