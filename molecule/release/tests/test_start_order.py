@@ -130,5 +130,9 @@ def test_a_stack_that_docker_deployed_keeps_its_tasks(make_stack):
     stack.succeed("playbooks/adopt.yml")
     run = stack.succeed()
     assert run.verdicts == {"web": "converged"}
-    assert "deploy.restart_policy.condition" in run.output
     assert tasks(stack, "web") == running
+    web["environment"] = {"EDITION": "2"}
+    write(stack, web=web)
+    stack.succeed()
+    policy = cluster().service("earlier_web")["TaskTemplate"]["RestartPolicy"]
+    assert policy["Condition"] == "on-failure"
