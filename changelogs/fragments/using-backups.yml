@@ -4,8 +4,8 @@ major_changes:
     backup, by the application's paths.
   - Staging - ``volume load`` gives an instance production's data, and keeps its passwords. ``deploy --rehearse`` times a
     migration on that data, and tests whether a rollback would work.
-  - Databases - ``deploy --upgrade-database`` copies a stack's PostgreSQL, or the bundled one, into a new major version. A rollback keeps a
-    database's newer major version.
+  - Databases - ``deploy --upgrade-database`` copies a stack's PostgreSQL, or the bundled one, into a new major version.
+    A rollback keeps a database's newer major version.
 breaking_changes:
   - Backups - they run hourly by default, so a dead server costs at most an hour of writes, and the last 24 are kept. Their
     ``before`` commands run as often. For nightly backups, set ``volume_backup_schedule`` to ``"02:30"``.
