@@ -12,12 +12,11 @@ from pathlib import Path
 from . import system
 from .settings import Settings
 from .sql import Session
-from .system import PGDATA, TAKE_OVER, ClusterError
+from .system import TAKE_OVER, ClusterError
 
 MEMBER_TASKS = "tasks.postgres_member"
 # This file is in the data folder, so that replicas and backups have it too.
 _ORIGIN = "restored-from"
-_PREDECESSOR = "upgraded-from"
 
 
 def check_confirmed() -> None:
@@ -33,17 +32,6 @@ def check_confirmed() -> None:
 def record_origin(settings: Settings, data: Path) -> None:
     (data / _ORIGIN).write_text(settings.restore_from.rstrip("/"))
     system.run("sync", data / _ORIGIN, data)
-
-
-def record_predecessor(old: Session, data: Path) -> None:
-    """An upgraded cluster has a new system identifier, and continues in the same repository."""
-    identifier = old.value("SELECT system_identifier FROM pg_control_system()")
-    (data / _PREDECESSOR).write_text(str(identifier))
-
-
-def is_predecessor(identifier: int) -> bool:
-    file = PGDATA / _PREDECESSOR
-    return file.exists() and file.read_text() == str(identifier)
 
 
 def check_not_origin(settings: Settings) -> None:

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from pathlib import Path
 
-from . import ownership, versions
+from . import versions
 from .lineage import Lineage, Position, lsn, timeline_of
 from .settings import Settings, cluster_key
 from .system import PGDATA, RUNTIME, ClusterError, log, reporting, run, used_bytes
@@ -295,7 +295,7 @@ def back_up(now: float) -> None:
     found = contents()
     own = [backup for backup in found.backups if backup.version == versions.of_image()]
     has_full = any(backup.full and now - backup.started < 7 * DAY for backup in own)
-    is_upgraded = ownership.is_predecessor(found.writer)
+    is_upgraded = versions.is_predecessor(found.writer)
     run("pgbackrest", "--stanza=postgres", "stanza-upgrade" if is_upgraded else "stanza-create")
     run("pgbackrest", "--stanza=postgres", f"--type={'diff' if has_full else 'full'}", "backup")
     found = contents()

@@ -150,7 +150,8 @@ def _copy(settings: Settings, primary: Session, names: Sequence[str]) -> None:
                 server.run(f"ALTER DATABASE {quoted(new)} RENAME TO {quoted(name)}")
             log(f"{name}: all {checksums.compare(name, primary.host, server.host)} rows are equal")
     replay.stop(DATA)
-    ownership.record_predecessor(primary, DATA)
+    identifier = primary.value("SELECT system_identifier FROM pg_control_system()")
+    versions.record_predecessor(identifier, DATA)
     run("sync", "--file-system", DATA)
 
 

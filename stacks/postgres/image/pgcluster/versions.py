@@ -5,10 +5,12 @@ from __future__ import annotations
 import functools
 from pathlib import Path
 
-from .system import ClusterError, run
+from .system import PGDATA, ClusterError, run
 
 UPGRADE = "ansible-playbook playbooks/upgrade_database.yml -e stack=postgres -e service=member"
 OF_SERVER = "SELECT current_setting('server_version_num')::int / 10000"
+# This file is in the data folder, so that replicas and backups have it too.
+_PREDECESSOR = "upgraded-from"
 
 
 @functools.cache
@@ -29,3 +31,13 @@ def require(version: int, what: str) -> None:
             f"postgres_env.POSTGRES_VERSION to {version}, and release the stack postgres with a "
             "tag of that version, or with a new one."
         )
+
+
+def record_predecessor(identifier: int, data: Path) -> None:
+    """An upgraded cluster has a new system identifier, and continues in the same repository."""
+    (data / _PREDECESSOR).write_text(str(identifier))
+
+
+def is_predecessor(identifier: int) -> bool:
+    file = PGDATA / _PREDECESSOR
+    return file.exists() and file.read_text() == str(identifier)
