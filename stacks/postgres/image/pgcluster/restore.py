@@ -111,6 +111,8 @@ def _rename(scratch: Session, origin: str, name: str) -> None:
 def swap(primary: Session, name: str, incoming: str, suffix: str = "") -> str:
     """Rename both databases in one transaction."""
     replaced = primary.value("SELECT oid FROM pg_database WHERE datname = %s", name)
+    if f"{name}{COPY}{timestamp()}" in databases.names(primary):  # a swap of the same second
+        time.sleep(1)
     kept = f"{name}{COPY}{suffix or timestamp()}" if replaced else ""
     renames = [(name, kept), (incoming, name)] if replaced else [(incoming, name)]
     script = ";".join(f"ALTER DATABASE {quoted(a)} RENAME TO {quoted(b)}" for a, b in renames)
