@@ -15,7 +15,7 @@ DEFAULT_VERSION = 17  # also that of the images whose status has no version
 
 @dataclass(frozen=True)
 class Upgrade:
-    """If `is_due` is false, one ordinary release of `tag` records an interrupted upgrade."""
+    """The wanted major version, the image tag to release, and whether the data needs a copy."""
 
     version: int
     tag: str

@@ -13,7 +13,7 @@ from .recovery import Target
 from .sql import Session, quoted
 from .system import ClusterError, timestamp
 
-# The comment of a database that `volume load` has filled.
+# `volume load` marks each database that it fills with this SQL comment.
 _SAMPLE = "filled by volume load"
 _COMMENT = "SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = %s"
 

@@ -60,7 +60,7 @@ def check_version() -> None:
 
 
 def upgrade(settings: Settings) -> None:
-    """A failure opens the databases again."""
+    """Copy the closed databases into the new version. After a failure, reopen the old ones."""
     tls.issue(system.own_address())
     if not (primary := _old_primary()):
         log(f"the data is of PostgreSQL {versions.of_image()} already")
@@ -82,7 +82,7 @@ def upgrade(settings: Settings) -> None:
 
 
 def _old_primary() -> Session | None:
-    """Return None if the members have taken an earlier copy."""
+    """Connect to the old version's primary. Return None if the members have switched already."""
     deadline = time.monotonic() + FAILOVER_SECONDS
     while not (primary := _primary()):
         if upgrade_switch.is_accepted():
@@ -116,7 +116,7 @@ def _check(primary: Session, names: Sequence[str]) -> None:
 
 
 def _close(primary: Session, names: Sequence[str]) -> None:
-    """The limit does not apply to the superuser."""
+    """Lock the applications out with a connection limit, which spares the superuser."""
     log("closing the databases")
     for name in names:
         databases.lock(primary, name)

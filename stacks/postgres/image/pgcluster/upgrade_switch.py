@@ -67,7 +67,7 @@ def switch() -> None:
 
 
 def _take(offer: Offer) -> bool:
-    """Return False while this member has to wait for another."""
+    """Replace this member's old data. Return False while it has to wait for another member."""
     if not (disk.is_complete(DATA) and disk.identifier(DATA) == offer.identifier):
         if is_done := is_accepted():
             system.set_aside(PGDATA)
@@ -84,7 +84,7 @@ def _take(offer: Offer) -> bool:
 
 
 def _retried(step: Callable[[], _Result]) -> _Result:
-    """etcd restarts in the same release."""
+    """Repeat a step until it succeeds, because etcd restarts in the same release."""
     while True:
         try:
             return step()
