@@ -20,6 +20,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.words
     NAME_PATTERN,
     Word,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.results import junit
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcommand_advice import (
     reworded,
 )
@@ -49,6 +50,7 @@ __all__ = [
     "check_typed_words",
     "closest",
     "is_flag",
+    "junit",
     "option_name",
     "reworded",
     "subcommands",

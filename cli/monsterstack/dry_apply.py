@@ -10,7 +10,7 @@ from pathlib import Path
 
 import click
 
-from .collection import SKIPPABLE
+from .collection import SKIPPABLE, junit
 
 RESULT = Path("artifacts/site/result.json")
 _CHECK = re.compile(r"\[([a-z-]+)\]$")
@@ -25,7 +25,7 @@ def run(command: Sequence[str], environment: Callable[[list[str]], Mapping[str, 
     code = subprocess.call(command, env=environment([]))
     if code != _REJECTED or not RESULT.exists():
         return code
-    result, junit = json.loads(RESULT.read_bytes()), RESULT.with_name("junit.xml").read_bytes()
+    result = json.loads(RESULT.read_bytes())
     errors: list[str] = result["errors"]
     passed: list[str] = []
     try:
@@ -36,13 +36,15 @@ def run(command: Sequence[str], environment: Callable[[list[str]], Mapping[str, 
             subprocess.call(
                 command, env=environment(passed), stdin=quiet, stdout=quiet, stderr=quiet
             )
+            if not RESULT.exists():  # that run was killed, or has crashed
+                break
             errors = json.loads(RESULT.read_bytes())["errors"]
             new = [line for line in errors if line not in result["errors"]]
             result["errors"] += new
             click.echo("\n".join(new if errors else ["There are none."]), err=True)
     finally:
         RESULT.write_text(json.dumps(result, indent=2) + "\n", "utf-8")
-        RESULT.with_name("junit.xml").write_bytes(junit)
+        RESULT.with_name("junit.xml").write_text(junit.report(result), "utf-8")
     if passed and errors:
         click.echo("More may follow once these are corrected.", err=True)
     return code
