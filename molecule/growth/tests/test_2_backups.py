@@ -37,9 +37,9 @@ def run_nightly_backup(server):
     )
 
 
-def test_the_doctor_warns_of_data_without_a_backup(shop):
+def test_the_doctor_fails_for_data_without_a_backup(shop):
     (found,) = backup_problems(shop)
-    assert (found["level"], found["check"]) == ("warning", "backup-status")
+    assert (found["level"], found["check"]) == ("error", "backup-status")
     assert {"shop_db", "blog_db"} <= set(found["problem"].replace(",", "").split())
 
 
