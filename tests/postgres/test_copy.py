@@ -142,5 +142,5 @@ def test_a_member_without_the_version_or_an_extension_is_rejected(stack, facts):
 @pytest.mark.usefixtures("source")
 def test_a_dry_run_predicts_the_images_version_and_extensions(stack):
     found = database_copy.Target.of(server(stack.member))
-    assert found.version == database_target.VERSION
+    assert found.version == database_target.DEFAULT_VERSION
     assert sorted(found.extensions) == sorted(database_target.EXTENSIONS)

@@ -118,11 +118,7 @@ def _volumes_plan(
         return LoadPlan()
     # The snapshots are chosen already, also if they are another cluster's.
     own = replace(request, is_copy=True, volume="", snapshot="", from_cluster="", joined=0)
-    result = LoadPlan(**vars(restores.plan(own, volumes, nodes, list(copies.values()))))
-    for entries in result.hosts.values():
-        for entry in entries:
-            entry["is_copy"] = True
-    return result
+    return LoadPlan(**vars(restores.plan(own, volumes, nodes, list(copies.values()))))
 
 
 def _moment(request: Request, copies: Mapping[str, Source]) -> str:

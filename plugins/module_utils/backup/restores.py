@@ -449,6 +449,7 @@ def _plan_volume(
                 "source": source.id,
                 "file": source.file,
                 "aside": aside,
+                "is_copy": request.is_copy,
                 "create": None if folder else volume["create"],
             }
         )

@@ -7,9 +7,10 @@ from __future__ import annotations
 import re
 
 from ...module_utils.postgres.database_copy import Database, Target
+from ...module_utils.postgres.upgrade import DEFAULT_VERSION
 
 # The extensions of the bundled image/packages.txt. A test compares them with the real image.
-VERSION, PACKAGE = 17, "postgresql-17-pgvector"
+PACKAGE = f"postgresql-{DEFAULT_VERSION}-pgvector"
 EXTENSIONS = (
     *("amcheck", "autoinc", "bloom", "btree_gin", "btree_gist", "citext", "cube", "dblink"),
     *("dict_int", "dict_xsyn", "earthdistance", "file_fdw", "fuzzystrmatch", "hstore"),
