@@ -20,7 +20,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
@@ -97,17 +97,21 @@ def write_project(folder: Path, count: int) -> Path:
     return inventory
 
 
-def memory_below(pid: int) -> float:
-    """MB of a process's descendants. A page that forks share counts once (Pss, proc_pid_smaps)."""
-    total = 0.0
+def mappings_below(pid: int) -> Iterator[str]:
+    """Yield the summary of each descendant's memory (proc_pid_smaps)."""
     for listed in Path(f"/proc/{pid}/task").glob("*/children"):
         with suppress(OSError):  # it has just ended
             for child in map(int, listed.read_text().split()):
                 with suppress(OSError):
-                    rollup = Path(f"/proc/{child}/smaps_rollup").read_text()
-                    own = sum(map(int, re.findall(r"^Pss: +(\d+)", rollup, re.MULTILINE)))
-                    total += own / 1024 + memory_below(child)
-    return total
+                    yield Path(f"/proc/{child}/smaps_rollup").read_text()
+                    yield from mappings_below(child)
+
+
+def memory_below(pid: int) -> float:
+    """MB of a process's descendants. A page that forks share counts once (Pss)."""
+    # Between vfork and exec, a child reports its parent's memory as its own.
+    distinct = "".join(set(mappings_below(pid)))
+    return sum(map(int, re.findall(r"^Pss: +(\d+)", distinct, re.MULTILINE))) / 1024
 
 
 def peak_memory(work: Callable[[], object]) -> float:

@@ -1,44 +1,54 @@
 """Compares time and memory with an earlier version: python -m benchmarks.versions CHECKOUT
 
-The version in CHECKOUT deploys the project of the suite `daily`. The two versions then take turns:
-each applies the project, and is measured. In a turn, a time is the median of three runs that change
-nothing, and a memory figure is the controller's peak in one run.
+This version sets up three nodes with MonsterStack. The two versions then take turns: each releases
+a new tag, and repeats that release without a change. A no-op time is the median of three runs, and
+a memory figure is the controller's peak in one run.
 
-Needs `molecule create -s daily` and an idle controller. Prints a Markdown table. The commands'
-output goes to artifacts/daily-commands.log.
+Needs a new lab from `molecule create`, and an idle controller. Prints a Markdown table.
 """
 
 from __future__ import annotations
 
 import argparse
+import itertools
+import time
 import uuid
-from functools import partial
 from pathlib import Path
 from statistics import median
-from typing import Any
 
 from benchmarks.scale import peak_memory
 from benchmarks.suite_lab import use_lab
-from tests.machines import daily
-from tests.machines.cluster import PROJECT
+from tests.machines.cluster import PROJECT, cluster, environment, run_here
+
+PASSWORD = PROJECT / "molecule/default/credentials/inventory/registry_password"
 
 
-def no_op_seconds(site: Any, command: str) -> float:  # the tests' helpers have no types
-    run = site.succeed(command)
-    assert not run.changed, run.output
-    return float(run.seconds)
+def play(version: Path, *words: str) -> float:
+    """Run a playbook of the checkout `version`, and return its seconds."""
+    started = time.monotonic()
+    command = ["ansible-playbook", "-i", str(cluster().inventory), *words]
+    done = run_here(command, version, environment(version), 1800)
+    if done.returncode:
+        raise SystemExit(done.stdout)
+    return time.monotonic() - started
 
 
-def measure(site: Any, version: Path) -> dict[str, float]:
-    """Apply and deploy with the checkout `version`. Return each figure by its row's title."""
-    site.version = version
-    site.succeed("apply")
-    site.write("page.txt", uuid.uuid4().hex)
-    rows = {"MB in a deploy with a build": peak_memory(partial(site.succeed, "deploy"))}
-    for command in ("apply", "deploy"):
-        run = partial(no_op_seconds, site, command)
-        rows[f"MB in a no-op {command}"] = peak_memory(run)
-        rows[f"Seconds of a no-op {command}"] = median(run() for _ in range(3))
+def measure(version: Path, tag: str) -> dict[str, float]:
+    """Return each figure of one turn by its row's title."""
+    times: list[float] = []
+
+    def release() -> None:
+        times.append(play(version, "rolling_update.yml", "-e", f"tag={tag}"))
+
+    rows = {"MB in a release": peak_memory(release), "Seconds of a release": times[0]}
+    tasks = cluster().stack_tasks("monsterstack")
+    rows["MB in a no-op release"] = peak_memory(release)
+    for _run in range(3):
+        release()
+    if cluster().stack_tasks("monsterstack") != tasks:
+        raise SystemExit("A release without a change has replaced a task.")
+    rows["Seconds of a no-op release"] = median(times[-3:])
+    print(version, {title: round(figure, 1) for title, figure in rows.items()}, flush=True)
     return rows
 
 
@@ -49,11 +59,16 @@ def main() -> None:
     parser.add_argument("checkout", type=Path, metavar="CHECKOUT")
     parser.add_argument("--repeats", type=int, choices=range(1, 21), default=3, metavar="PAIRS")
     options = parser.parse_args()
-    use_lab("daily")
-    site: Any = daily.Site()
-    site.version = other = options.checkout.resolve()
-    site.create()
-    pairs = [(measure(site, other), measure(site, PROJECT)) for _ in range(options.repeats)]
+    use_lab("default")
+    # All versions hash a password of hex digits alike, so they can share the registry.
+    PASSWORD.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    PASSWORD.touch(mode=0o600)
+    PASSWORD.write_text(uuid.uuid4().hex)
+    play(PROJECT, "site.yml")
+    other, tags = options.checkout.resolve(), (f"1.{number}" for number in itertools.count(1))
+    pairs = [
+        (measure(other, next(tags)), measure(PROJECT, next(tags))) for _ in range(options.repeats)
+    ]
     print("| What | This version | The other | Median ratio of pairs |\n|---|---|---|---|")
     for row in pairs[0][0]:
         figures = [(ours[row], theirs[row]) for theirs, ours in pairs]
