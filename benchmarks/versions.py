@@ -21,6 +21,7 @@ from benchmarks.suite_lab import use_lab
 from tests.machines.cluster import PROJECT, cluster, environment, run_here
 
 PASSWORD = PROJECT / "molecule/default/credentials/inventory/registry_password"
+AS_OLDER = "skip_checks=older-checkout"  # an earlier version has other defaults
 
 
 def play(version: Path, *words: str) -> float:
@@ -38,7 +39,7 @@ def measure(version: Path, tag: str) -> dict[str, float]:
     times: list[float] = []
 
     def release() -> None:
-        times.append(play(version, "rolling_update.yml", "-e", f"tag={tag}"))
+        times.append(play(version, "rolling_update.yml", "-e", f"tag={tag} {AS_OLDER}"))
 
     rows = {"MB in a release": peak_memory(release), "Seconds of a release": times[0]}
     tasks = cluster().stack_tasks("monsterstack")
@@ -62,8 +63,9 @@ def main() -> None:
     use_lab("default")
     # All versions hash a password of hex digits alike, so they can share the registry.
     PASSWORD.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    PASSWORD.touch(mode=0o600)
-    PASSWORD.write_text(uuid.uuid4().hex)
+    if not PASSWORD.exists():
+        PASSWORD.touch(mode=0o600)
+        PASSWORD.write_text(uuid.uuid4().hex)
     play(PROJECT, "site.yml")
     other, tags = options.checkout.resolve(), (f"1.{number}" for number in itertools.count(1))
     pairs = [
