@@ -1,7 +1,7 @@
 ---
 breaking_changes:
   - >-
-    The nightly backup takes every host folder that a service writes to, and ``volume restore`` brings it back with its
+    The scheduled backup takes every host folder that a service writes to, and ``volume restore`` brings it back with its
     stack, so a green backup no longer lacks uploads. Add a large folder that you do not need to ``volume_backup_exclude``.
   - >-
     A service with the official ``mongo`` image is dumped, drilled and restored like PostgreSQL and MySQL, because a copy of

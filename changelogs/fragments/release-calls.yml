@@ -5,6 +5,7 @@ minor_changes:
     observes, and one pushes and deploys. ``docker_stack`` still creates a stack and changes its structure.
   - A routed Compose service is checked four times a second while it starts. The next release replaces its tasks once.
   - A rollback no longer logs in to the registry again.
+  - MonsterStack's services lose the label ``monsterstack.swarm.release``, which made every new tag a change of structure.
 breaking_changes:
   - >-
     A hook no longer sees the undocumented variables ``stack_images``, ``stack_settings`` and so on. Read the variable ``hook``.

@@ -4,7 +4,7 @@ breaking_changes:
     ``volume keep --task ID`` decides only conflicts, so the files of the other tasks and those in the volume are no longer lost from the site.
     To leave a path out, add it to the label ``monsterstack.swarm.disposable``.
   - >-
-    The nightly backup saves the files that tasks wrote outside their volumes, and fails if it cannot scan or copy them. They now survive a lost server.
+    The scheduled backup saves the files that tasks wrote outside their volumes, and fails if it cannot scan or copy them. They now survive a lost server.
     Run ``monsterstack apply``, and add ``STACK.container-data`` to ``volume_backup_exclude`` if you do not want them.
 minor_changes:
   - >-

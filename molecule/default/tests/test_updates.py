@@ -41,6 +41,8 @@ def test_a_good_release(tmp_path: Path, sources: Sources) -> None:
     assert (rollout.run.release["tag"], rollout.run.release["verdict"]) == (tag, "converged")
     assert rollout.run.lost == 0, rollout.report["failures"]
     assert "container_data" not in rollout.run.result
+    # Only a release of images and values leaves its plan to result.json.
+    assert "frontend: changed" in rollout.run.details, rollout.run.output
     assert versions() == {tag}
     for name in ("frontend", "imagebackend"):
         tasks = cluster().tasks(f"monsterstack_{name}")
