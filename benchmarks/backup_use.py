@@ -1,9 +1,10 @@
 """A download against bare restic, and loading staging against pg_dump with pg_restore.
 
-    source bin/lib.sh; ensure_venv dev; molecule create -s servers
+    source bin/lib.sh; ensure_venv dev; molecule create -s daily
     python -m benchmarks.backup_use --megabytes 100 1000
 
-The two commands of a row alternate. Bare restic sends its output through the same SSH login.
+The two commands of a row alternate, on one server. Bare restic sends its output through the same
+SSH login. A later run reuses the set-up.
 """
 
 from __future__ import annotations
@@ -19,9 +20,12 @@ import time
 from collections.abc import Callable, Iterator
 
 from benchmarks.suite_lab import use_lab
-from tests.machines import servers
+from tests.machines import growth, s3, servers
 from tests.machines.cluster import Node, cluster, note
+from tests.machines.command import KEPT
 
+HOME = KEPT / "backup-use"
+LEDGER, S3_CA = servers.Ledger(HOME / "ledger"), HOME / "s3.pem"
 FILE = "/app/uploads/large"
 ROWS_PER_MEGABYTE = 5000
 FILL = (
@@ -29,6 +33,18 @@ FILL = (
     "FROM generate_series(1, 6) part) AS text FROM generate_series(1, {rows}) id; "
     "ALTER TABLE large ADD PRIMARY KEY (id)"
 )
+
+
+def set_up(bucket: str) -> None:
+    """Deploy the ledger with backups and staging."""
+    LEDGER.create()
+    host = f"ops@{cluster().managers[0].address}"
+    LEDGER.succeed("init", ".", "--host", host, "--domain", LEDGER.domain)
+    settings = LEDGER.folder / growth.VARIABLES / "lab"
+    shutil.copytree(cluster().inventory / "group_vars/all", settings)
+    LEDGER.succeed("add-staging", f"staging.{LEDGER.domain}")
+    LEDGER.succeed("apply")
+    LEDGER.succeed("add-backups", bucket, env={**s3.LOGIN, "AWS_CA_BUNDLE": str(S3_CA)})
 
 
 def inside(service: str) -> tuple[Node, str]:
@@ -59,25 +75,25 @@ def report(title: str, pairs: list[tuple[float, float]]) -> None:
     ratio = statistics.median(ratios)
     note("backup-use-benchmark", title, ratio=ratio, pairs=pairs)
     spread = f"{min(ratios):.2f} to {max(ratios):.2f}"
-    print(f"{title}: {ours:.1f} s, bare {bare:.1f} s; ratio {ratio:.2f} ({spread})")
+    print(f"{title}: {ours:.1f} s, bare {bare:.1f} s; ratio {ratio:.2f} ({spread})", flush=True)
 
 
 def download(megabytes: int, runs: int) -> None:
-    ledger, manager = servers.Ledger(), cluster().managers[0]
+    manager = cluster().managers[0]
     random = f"dd if=/dev/urandom of={FILE} bs=1MB count={megabytes} iflag=fullblock"
     with changed("ledger_web", random, f"rm {FILE}"):
-        servers.Shop().succeed("volume", "backup")
+        LEDGER.succeed("volume", "backup")
     snapshots = json.loads(manager.run("swarm-backup snapshots"))["snapshots"]
     own = [snapshot for snapshot in snapshots if snapshot["volume"] == "ledger_uploads"]
     last = max(own, key=lambda snapshot: snapshot["time"])
     dump = f"sudo swarm-backup restic --no-lock dump {last['id']} {last['path']}/large"
 
     def ours() -> None:
-        ledger.succeed("volume", "download", "--stack", "ledger", FILE)
-        shutil.rmtree(ledger.folder / "artifacts/downloads")
+        LEDGER.succeed("volume", "download", "--stack", "ledger", FILE)
+        shutil.rmtree(LEDGER.folder / "artifacts/downloads")
 
     def bare() -> None:
-        with tempfile.TemporaryFile(dir=ledger.folder) as file:
+        with tempfile.TemporaryFile(dir=LEDGER.folder) as file:
             subprocess.run([*manager.ssh, dump], stdout=file, check=True)
 
     report(f"download, {megabytes} MB", [(seconds_of(ours), seconds_of(bare)) for _ in range(runs)])
@@ -85,7 +101,7 @@ def download(megabytes: int, runs: int) -> None:
 
 def load(megabytes: int, runs: int) -> None:
     def ours() -> None:
-        servers.Ledger().succeed("volume", "load", "db", "--stack", "ledger-staging", "--again")
+        LEDGER.succeed("volume", "load", "db", "--stack", "ledger-staging", "--again")
 
     def bare() -> float:
         (source, dumping), (target, loading) = inside("ledger_db"), inside("ledger-staging_db")
@@ -102,7 +118,7 @@ def load(megabytes: int, runs: int) -> None:
     fill = FILL.format(rows=megabytes * ROWS_PER_MEGABYTE)
     psql = 'psql -U ledger -c "{}"'.format
     with changed("ledger_db", psql(fill), psql("DROP TABLE large")):
-        servers.Shop().succeed("volume", "backup")
+        LEDGER.succeed("volume", "backup")
         report(f"load, {megabytes} MB", [(seconds_of(ours), bare()) for _ in range(runs)])
 
 
@@ -113,10 +129,12 @@ def main() -> None:
     parser.add_argument("--megabytes", type=int, nargs="+", default=[100, 1000])
     parser.add_argument("--rows", nargs="+", choices=rows, default=list(rows))
     options = parser.parse_args()
-    use_lab("servers")
-    with servers.deployed():
-        if not servers.Ledger().folder.exists():
-            servers.Ledger().join(servers.Shop())
+    use_lab("daily")
+    if is_new := servers.is_new():
+        shutil.rmtree(HOME, ignore_errors=True)
+    with s3.kept_in(HOME, S3_CA, str(cluster().machines.host_address)) as bucket:
+        if is_new:
+            set_up(bucket)
         for megabytes in options.megabytes:
             for row in options.rows:
                 rows[row](megabytes, options.runs)

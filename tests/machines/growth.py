@@ -46,7 +46,7 @@ class Repository:
         self.domain = domain or f"{self.stack}.test"
         self._writes = HOME / f"{self.domain}.writes"
 
-    def create(self):
+    def create(self) -> None:
         """Make the repository as it is on a laptop, before it knows of any server."""
         shutil.rmtree(self.folder, ignore_errors=True)
         shutil.copytree(self.sources, self.folder, ignore=shutil.ignore_patterns("__pycache__"))

@@ -110,7 +110,7 @@ class Ledger(Shop):
         self.commit("Deploy")
 
 
-def is_new():
+def is_new() -> bool:
     """Return whether no machine is in a swarm. A project of an earlier run is then of no use."""
     states = (node.docker("info --format json")["Swarm"] for node in cluster().nodes)
     return all(state["LocalNodeState"] == "inactive" for state in states)

@@ -1,4 +1,4 @@
 ---
 managers:
   hosts:
-    m1: {ansible_host: 198.18.44.11, lab_memory: 2000}
+    m1: {ansible_host: 198.18.44.11, lab_memory: 2000, lab_disk: 16G}
