@@ -8,7 +8,7 @@ import pytest
 
 from tests.machines import s3
 from tests.machines.cluster import cluster, until
-from tests.machines.growth import HOME, S3_CA
+from tests.machines.growth import HOME, S3_CA, VARIABLES
 
 pytestmark = [pytest.mark.machines, pytest.mark.usefixtures("bucket")]
 
@@ -38,6 +38,8 @@ def run_nightly_backup(server):
 
 
 def test_the_doctor_fails_for_data_without_a_backup(shop):
+    shop.edit(f"{VARIABLES}/lab/shared/swarm.yml", "volume_backup_declined: true\n", "")
+    shop.commit("Want backups")
     (found,) = backup_problems(shop)
     assert (found["level"], found["check"]) == ("error", "backup-status")
     assert {"shop_db", "blog_db"} <= set(found["problem"].replace(",", "").split())
