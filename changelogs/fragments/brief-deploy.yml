@@ -6,7 +6,7 @@ minor_changes:
     recap should read ``changed`` in ``result.json``.
   - >-
     ``releases`` shows each release's commit and its subject, whether the checkout had uncommitted edits, and the names of
-    the changed variables and secrets.
+    the changed variables and secrets. It marks rollbacks.
 bugfixes:
   - A failed release prints a crashed task's log once, and lists the services that were rolled back once.
   - >-

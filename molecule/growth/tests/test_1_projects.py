@@ -145,6 +145,7 @@ def test_production_releases_the_images_that_staging_runs(shop, undo):
     predicted = shop.change_nothing(*command, "--dry-run")
     assert bool(shop.succeed(*command).changed) == bool(predicted.changed)
     assert shop.page() == "edition-2"
+    assert re.search(r"^\* .*: commit ", shop.succeed("releases", "--stack", "shop").output, re.M)
     for service in ("web", "worker"):
         assert container(f"shop_{service}")["Image"] == container(f"{STAGING}_{service}")["Image"]
     assert variables("shop_web") == values

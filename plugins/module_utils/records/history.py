@@ -26,12 +26,12 @@ from .stored import FORMAT, Record, current_record
 # Records that differ only in these keys describe the same release.
 INCIDENTAL = (
     *("number", "when", "who", "commit", "compose", "undo", "retired"),
-    *("given_sha256", "format", "source", "variables"),
+    *("given_sha256", "format", "source", "variables", "restores"),
 )
 ROUTE_FAULTS = "route_faults"
 SUMMARY = (
     *("number", "tag", "when", "who", "verdict", "images", "replicas"),
-    *("commit", "source", "variables"),  # a record may lack these
+    *("commit", "source", "variables", "restores"),  # a record may lack these
 )
 
 
@@ -379,6 +379,7 @@ def placed(record: Record, records: Sequence[Record], restores: int = 0) -> Reco
         **({"source": encode(source)} if source.commit or "commit" in earlier else {}),
         **({"commit": earlier["commit"]} if "commit" in earlier else {}),
         **({"job_images": earlier["job_images"]} if "job_images" in earlier else {}),
+        **({"restores": restores} if restores else {}),
         "undo": _undo_target(record, records, restores),
     }
 

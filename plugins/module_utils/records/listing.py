@@ -31,7 +31,8 @@ def _contents(record: Record, before: Record) -> list[str]:
     if source.commit and before:
         images = _updated_images(record, before)
     versions = [f"{name} {short_image(image).partition(':')[2]}" for name, image in images.items()]
-    parts = [str(source)] if source.commit else []
+    parts = [f"rollback to {record['restores']}"] if "restores" in record else []
+    parts += [str(source)] if source.commit else []
     if record.get("variables"):
         parts.append(f"changed {', '.join(record['variables'])}")
     return [*parts, ", ".join(versions)] if versions else parts

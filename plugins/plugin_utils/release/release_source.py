@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ...module_utils.images import promotion
 from ...module_utils.images.resolution import changed_sources
 from ...module_utils.model.addresses import HOST_INFO
+from ...module_utils.model.api import Api
 from ...module_utils.model.codec import encode
 from ...module_utils.records.source import Source
 from ...module_utils.release import changes
@@ -30,7 +32,9 @@ def record_options(
     if not inputs or config.values_only or not (source := checked_out(inputs["folder"])):
         return options
     options["commit"] = source.commit
-    if not (config.recorded or _keeps_older_builds(config, inputs, variables)):
+    if other := variables.get(promotion.VARIABLE):
+        options["source"] = encode(_running_source(other, _host_facts(variables)))
+    elif not (config.recorded or _keeps_older_builds(config, inputs, _host_facts(variables))):
         options["source"] = encode(source)
     return options
 
@@ -43,14 +47,23 @@ def checked_out(stack_folder: str) -> Source | None:
     return Source(commit, subject[:SUBJECT_LENGTH], git.has_edits(stack_folder))
 
 
-def _keeps_older_builds(
-    config: StackConfig, inputs: Mapping[str, Any], variables: Mapping[str, Any]
-) -> bool:
-    """Return whether an image lacks the checkout's sources, as after site.yml or scale.yml."""
+def _host_facts(variables: Mapping[str, Any]) -> list[Api]:
     # The host of one of several stacks has its facts as a template, which hostvars cannot evaluate.
     groups = variables["groups"]
     nodes = [*groups["managers"], *groups.get("workers", ())]
-    facts = [variables["hostvars"][name].get(HOST_INFO) or {} for name in nodes]
+    return [variables["hostvars"][name].get(HOST_INFO) or {} for name in nodes]
+
+
+def _running_source(stack: str, facts: Sequence[Api]) -> Source:
+    """Return the checkout of the release that another stack runs."""
+    summaries = (host["releases"] for host in facts if stack in (host.get("releases") or {}))
+    return Source.of(next(summaries)[stack]["current"])
+
+
+def _keeps_older_builds(
+    config: StackConfig, inputs: Mapping[str, Any], facts: Sequence[Api]
+) -> bool:
+    """Return whether an image lacks the checkout's sources, as after site.yml or scale.yml."""
     seeds = [host["sources"] for host in facts if "sources" in host]
     folder = f"{inputs['folder']}/../.."
     stale = changed_sources(inputs["build"], config.images, seeds, folder, inputs["build_args"])

@@ -46,7 +46,10 @@ RELEASES = {
     "only values": ([{"tag": "1", "variables": ["A", "B"]}], f"{OF_FIX}; changed A, B"),
     "an older build from a newer checkout": ([{"tag": "1", "commit": NEWER["commit"]}], OF_FIX),
     "a build of unknown sources": ([{"tag": "7", "commit": NEWER["commit"]}], "db 16, web 7"),
-    "a rollback": ([SECOND, {"tag": "1", "commit": NEWER["commit"], "restores": 1}], OF_FIX),
+    "a rollback": (
+        [SECOND, {"tag": "1", "commit": NEWER["commit"], "restores": 1}],
+        f"rollback to 1; {OF_FIX}",
+    ),
     "a newer database": ([{**FIRST, "db": 17}], f"{OF_FIX}; db 17"),
 }
 
@@ -84,11 +87,13 @@ def project(tmp_path):
     return tmp_path
 
 
-def options(project, entries=(), **config):
+def options(project, entries=(), typed=(), **config):
     inputs = {"folder": str(project / "stacks/shop"), "build": {}, "build_args": {}}
-    variables = {"preflight_inputs": {"stacks": {"shop": inputs}}}
+    variables = {"preflight_inputs": {"stacks": {"shop": inputs}}, **dict(typed)}
     variables["groups"] = {"managers": ["m1"]}
-    variables["hostvars"] = {"m1": {HOST_INFO: {"sources": {}}}}
+    variables["hostvars"] = {
+        "m1": {HOST_INFO: {"sources": {}, "releases": {"try": {"current": FIRST}}}}
+    }
     comparison = Comparison(True, [], 0, plan=dict(entries))
     return release_source.record_options(StackConfig("shop", "1", **config), comparison, variables)
 
@@ -104,6 +109,10 @@ def test_a_release_of_values_or_of_older_builds_does_not_claim_the_checkout(proj
     assert options(project, values_only=True) == {}
     monkeypatch.setattr(release_source, "changed_sources", lambda *_args: ["web"])
     assert list(options(project)) == ["commit"]
+
+
+def test_promoted_images_name_the_commit_that_staging_has_built(project):
+    assert options(project, typed={"images_from": "try"})["source"] == FIX
 
 
 def test_variables_are_recorded_by_name_only(project):
