@@ -30,11 +30,10 @@ def snapshots(server):
     return json.loads(server.run("swarm-backup snapshots", 120))["snapshots"]
 
 
-def run_nightly_backup(server):
-    timer = "swarm-backup@backup.timer"
-    server.run(
-        f"systemctl is-active {timer} && systemctl start $(systemctl show -P Unit {timer})", 900
-    )
+def run_scheduled_backup(server):
+    """The timer's own unit would skip a second backup in one hour."""
+    unit = "swarm-backup@backup"
+    server.run(f"systemctl is-active {unit}.timer && systemctl start {unit}", 900)
 
 
 def test_the_doctor_fails_for_data_without_a_backup(shop):
@@ -75,7 +74,7 @@ def test_a_second_run_changes_nothing_and_the_doctor_is_content(shop, bucket):
 @pytest.mark.parametrize("name", ["shop", "blog"])
 def test_one_command_restores_a_dump_and_keeps_the_old_data(request, name, server):
     site = request.getfixturevalue(name)
-    run_nightly_backup(server)
+    run_scheduled_backup(server)
     site.send("after-the-backup")
     inode = f"stat -c %i /var/lib/docker/volumes/{name}_db{{}}/_data"
     old = server.run(inode.format("")).strip()
@@ -88,10 +87,10 @@ def test_one_command_restores_a_dump_and_keeps_the_old_data(request, name, serve
     site.assert_intact()
 
 
-def test_clones_and_the_nightly_backup_bring_both_sites_back(shop, blog, server):
+def test_clones_and_the_scheduled_backup_bring_both_sites_back(shop, blog, server):
     shop.store()
     blog.store()
-    run_nightly_backup(server)
+    run_scheduled_backup(server)
     for verb in ("wipe", "on"):
         cluster().lab(verb, server.name)
     server.run("test ! -e /etc/swarm-backup && touch /root/used")
@@ -106,7 +105,7 @@ def test_clones_and_the_nightly_backup_bring_both_sites_back(shop, blog, server)
     shop.succeed("apply", "--data", "lost")
     blog.succeed("deploy")
     assert shop.stored() == set()
-    run_nightly_backup(server)  # the empty server's snapshots are now the newest
+    run_scheduled_backup(server)  # the empty server's snapshots are now the newest
     for site in (shop, blog):
         site.succeed("volume", "restore", "--stack", site.stack)
         site.assert_intact(seconds=120)
@@ -126,5 +125,5 @@ def test_the_blogs_own_backup_command_reaches_the_server(blog, server, tmp_path)
     assert "[older-checkout]" in blog.change_nothing("deploy", code=2).errors
     blog.git("pull", "--ff-only", str(clone.folder))
     assert clone.change_nothing("deploy").changed == 0
-    run_nightly_backup(server)
+    run_scheduled_backup(server)
     server.run("docker exec $(docker ps -q --filter name=blog_db) rm /tmp/prepared /tmp/saved")
