@@ -36,7 +36,7 @@ FILL = (
 
 
 def set_up(bucket: str) -> None:
-    """Deploy the ledger with backups and staging."""
+    """Deploy the test application `ledger` with staging, and back it up to `bucket`."""
     LEDGER.create()
     host = f"ops@{cluster().managers[0].address}"
     LEDGER.succeed("init", ".", "--host", host, "--domain", LEDGER.domain)

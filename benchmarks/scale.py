@@ -98,7 +98,7 @@ def write_project(folder: Path, count: int) -> Path:
 
 
 def mappings_below(pid: int) -> Iterator[str]:
-    """Yield the summary of each descendant's memory (proc_pid_smaps)."""
+    """Yield the text of /proc/PID/smaps_rollup for each descendant of a process."""
     for listed in Path(f"/proc/{pid}/task").glob("*/children"):
         with suppress(OSError):  # it has just ended
             for child in map(int, listed.read_text().split()):

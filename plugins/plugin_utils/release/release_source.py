@@ -55,7 +55,7 @@ def _host_facts(variables: Mapping[str, Any]) -> list[Api]:
 
 
 def _running_source(stack: str, facts: Sequence[Api]) -> Source:
-    """Return the checkout of the release that another stack runs."""
+    """Return the commit that `stack`, such as staging, has built its running images from."""
     summaries = (host["releases"] for host in facts if stack in (host.get("releases") or {}))
     return Source.of(next(summaries)[stack]["current"])
 
