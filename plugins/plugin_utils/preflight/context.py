@@ -45,6 +45,7 @@ from ...module_utils.preflight.context import (
     endpoint,
 )
 from ...module_utils.preflight.edge import check_edge_values
+from ...module_utils.records.source import Source
 from ...module_utils.release import values_only
 from ...module_utils.release.config import KeptData, StackConfig
 from ...module_utils.release.encryption import encrypted
@@ -248,7 +249,8 @@ class Context:
                         f"{source} builds with other values for {', '.join(differing)}, which its "
                         f"images may contain. Deploy {name} with a build of its own."
                     )
-            return {name: data | promotion.promoted(source, release, data, self.run.loads)}
+            data |= promotion.promoted(source, release, data, self.run.loads)
+            return {name: data | {"promoted_source": encode(Source.of(release))}}
         except ValueError as problem:
             raise AnsibleOptionsError(f"{promotion.VARIABLE}: {problem}") from None
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ...module_utils.images import promotion
 from ...module_utils.images.resolution import changed_sources
 from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.model.api import Api
@@ -32,8 +31,8 @@ def record_options(
     if not inputs or config.values_only or not (source := checked_out(inputs["folder"])):
         return options
     options["commit"] = source.commit
-    if other := variables.get(promotion.VARIABLE):
-        options["source"] = encode(_running_source(other, _host_facts(variables)))
+    if "promoted_source" in inputs:
+        options["source"] = inputs["promoted_source"]
     elif not (config.recorded or _keeps_older_builds(config, inputs, _host_facts(variables))):
         options["source"] = encode(source)
     return options
@@ -52,12 +51,6 @@ def _host_facts(variables: Mapping[str, Any]) -> list[Api]:
     groups = variables["groups"]
     nodes = [*groups["managers"], *groups.get("workers", ())]
     return [variables["hostvars"][name].get(HOST_INFO) or {} for name in nodes]
-
-
-def _running_source(stack: str, facts: Sequence[Api]) -> Source:
-    """Return the commit that `stack`, such as staging, has built its running images from."""
-    summaries = (host["releases"] for host in facts if stack in (host.get("releases") or {}))
-    return Source.of(next(summaries)[stack]["current"])
 
 
 def _keeps_older_builds(

@@ -87,13 +87,11 @@ def project(tmp_path):
     return tmp_path
 
 
-def options(project, entries=(), typed=(), **config):
+def options(project, entries=(), **config):
     inputs = {"folder": str(project / "stacks/shop"), "build": {}, "build_args": {}}
-    variables = {"preflight_inputs": {"stacks": {"shop": inputs}}, **dict(typed)}
+    variables = {"preflight_inputs": {"stacks": {"shop": inputs}}}
     variables["groups"] = {"managers": ["m1"]}
-    variables["hostvars"] = {
-        "m1": {HOST_INFO: {"sources": {}, "releases": {"try": {"current": FIRST}}}}
-    }
+    variables["hostvars"] = {"m1": {HOST_INFO: {"sources": {}}}}
     comparison = Comparison(True, [], 0, plan=dict(entries))
     return release_source.record_options(StackConfig("shop", "1", **config), comparison, variables)
 
@@ -109,10 +107,6 @@ def test_a_release_of_values_or_of_older_builds_does_not_claim_the_checkout(proj
     assert options(project, values_only=True) == {}
     monkeypatch.setattr(release_source, "changed_sources", lambda *_args: ["web"])
     assert list(options(project)) == ["commit"]
-
-
-def test_promoted_images_name_the_commit_that_staging_has_built(project):
-    assert options(project, typed={"images_from": "try"})["source"] == FIX
 
 
 def test_variables_are_recorded_by_name_only(project):

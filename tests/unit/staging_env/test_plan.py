@@ -23,6 +23,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile impor
     plain_stacks,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
+from tests.unit.records.test_source import git
 from tests.unit.release import test_recordings as recordings
 from tests.unit.scaffold.test_addition import rendered, run
 from tests.unit.scaffold.test_compose_project import plan, write
@@ -179,9 +180,13 @@ def test_differing_build_arguments_are_detected():
 
 
 @pytest.mark.extended
-def test_a_promotion_deploys_the_digest_without_a_lookup_or_a_build(tmp_path, monkeypatch):
+def test_a_promotion_takes_the_digest_and_the_commit_without_a_build(tmp_path, monkeypatch):
     running = {"web": {"drift": [], "update_state": "completed"}}
-    source = {"current": {"tag": "2", "images": {"web": THEIRS["web"]}}, "running": running}
+    built_from = {"commit": "f" * 40, "subject": "Show {{ 1 + 1 }}", "has_edits": False}
+    current = {"tag": "2", "images": {"web": THEIRS["web"]}, "source": built_from}
+    source = {"current": current, "running": running}
+    git(tmp_path, "init")
+    git(tmp_path, "commit", "--allow-empty", "-m", "A later commit")
 
     def info(original, *names, releases, **facts):
         return original(*names, releases={**releases, "try": source}, **facts)
@@ -193,6 +198,9 @@ def test_a_promotion_deploys_the_digest_without_a_lookup_or_a_build(tmp_path, mo
     assert done.of("_host_info")[0]["args"]["releases"] == ["shop", "try"]
     assert THEIRS["web"] in json.dumps(done.of("_stack_release")[0])
     assert not done.of("_image_info")
+    assert [call["args"]["source"] for call in done.calls if "source" in call["args"]] == [
+        built_from
+    ]
 
 
 def test_staging_gets_its_own_host_and_none_of_productions_secrets(tmp_path):

@@ -34,7 +34,7 @@ def require(version: int, what: str) -> None:
 
 
 def record_predecessor(identifier: int, data: Path) -> None:
-    """An upgraded cluster has a new system identifier, and continues in the same repository."""
+    """Store the old cluster's system identifier, so that the new one may use its repository."""
     (data / _PREDECESSOR).write_text(str(identifier))
 
 
