@@ -149,9 +149,9 @@ class Shop(Repository):
     def init(self, node):
         """Run `init`, and add the lab's key, mirror and heartbeat."""
         run = self.succeed("init", ".", "--host", f"ops@{node.address}", "--domain", self.domain)
-        assert "[env-built]" not in run.everything
         lab = cluster().inventory / "group_vars/all"
         shutil.copytree(lab, self.folder / VARIABLES / "lab")
+        return run
 
     def page(self, node=None):
         return self.browser(node).request("/").strip()

@@ -46,7 +46,7 @@ def test_init_and_apply_bring_the_shop_online(shop):
     if node.docker("info --format json")["Swarm"]["LocalNodeState"] == "inactive":
         shutil.rmtree(HOME, ignore_errors=True)
         shop.create()
-        shop.init(node)
+        assert "[env-built]" not in shop.init(node).everything
     shop.succeed("apply")
     shutil.copy(next(shop.folder.glob("credentials/**/edge_ca.pem")), CA)
     shop.succeed("export-credentials")
