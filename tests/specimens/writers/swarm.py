@@ -72,16 +72,16 @@ class Engine:
         self.lists["services"] = [entry for entry in self.lists["services"] if entry["ID"] != name]
 
 
-def record(engine, document, tag, verdict="converged"):
+def record(engine, document, tag, verdict="converged", **more):
     params = dict.fromkeys(("tag_from", "scale", "given_sha256"))
     params |= {"stack": "shop", "compose": document, "tag": tag, "verdict": verdict}
-    params |= {"who": "ann", "secrets": [], "keep": 10}
+    params |= {"who": "ann", "secrets": [], "keep": 10, **more}
     if FORMAT < 3:
         old("modules.stack_release").record(
             SimpleNamespace(params=params, check_mode=False), engine
         )
     else:
-        writer = "records.store" if FORMAT == 7 else "release.records"
+        writer = "records.store" if FORMAT >= 7 else "release.records"
         old(f"module_utils.{writer}").record(engine, params, False)
 
 
@@ -107,7 +107,7 @@ def stack_file(engine, tag, replicas=2, with_cache=False):
         schedules = old("module_utils.release.schedules")
         document = schedules.scheduled(engine, document, entries, False, ())
     if FORMAT >= 6:
-        databases = old(f"module_utils.{'stackfile' if FORMAT == 7 else 'model'}.databases")
+        databases = old(f"module_utils.{'stackfile' if FORMAT >= 7 else 'model'}.databases")
         proxy = databases._proxy({"main": {"services": ["web"], "replaces": "olddb"}})
         labels = proxy["deploy"]["labels"]
         services[databases.PROXY] = {
@@ -143,6 +143,12 @@ def main():
         changes = {"began": 1767225600, "is_rehearsal": True, "is_open": True}
         changes |= {"backed_up": ["blog", "shop"], "ready": ["shop"], "done": ["shop"]}
         old("module_utils.engine.recovery_record").store(engine, "project", changes)
+    if FORMAT == 8:
+        source = {"commit": "c0ffee" * 6 + "c0ff", "subject": "Add prices", "has_edits": True}
+        for tag, more in [("5.0", {"source": source}), ("4.0", {"restores": 5})]:
+            document = stack_file(engine, tag, replicas=5)
+            engine.deploy(document)
+            record(engine, document, tag, **more)
     (TARGET / "swarm.json").write_text(json.dumps(engine.lists, indent=1) + "\n")
 
 

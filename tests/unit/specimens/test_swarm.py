@@ -10,6 +10,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.records.migrati
     migrated,
     read_migrated,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.source import Source
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import FORMAT
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
     deployable,
@@ -109,3 +110,10 @@ def test_a_rehearsal_still_only_reads_and_awaits_the_missing_data():
     record = recovery_record.read(loaded(7, "swarm.json")["configs"])
     assert (record.began, record.only_reads, record.done) == (1767225600, True, ["shop"])
     assert [record.awaits_data(stack) for stack in ("blog", "shop")] == [True, False]
+
+
+def test_a_release_keeps_its_commit_and_a_second_rollback_does_not_return_to_it():
+    _swarm, records, running = read(8)
+    assert str(Source.of(records[1])) == 'commit c0ffeec0 "Add prices" with uncommitted edits'
+    assert (records[0]["restores"], actions(records[0], running)) == (5, {"unchanged"})
+    assert rollback.target("shop", history.summary(records, running, []), None)["number"] == 2
