@@ -1,6 +1,6 @@
 """A download against bare restic, and loading staging against pg_dump with pg_restore.
 
-    source bin/lib.sh; ensure_venv dev; molecule create -s daily
+    source bin/lib.sh; ensure_venv dev; molecule create -s upgrade
     python -m benchmarks.backup_use --megabytes 100 1000
 
 The two commands of a row alternate, on one server. Bare restic sends its output through the same
@@ -129,7 +129,7 @@ def main() -> None:
     parser.add_argument("--megabytes", type=int, nargs="+", default=[100, 1000])
     parser.add_argument("--rows", nargs="+", choices=rows, default=list(rows))
     options = parser.parse_args()
-    use_lab("daily")
+    use_lab("upgrade")
     if is_new := servers.is_new():
         shutil.rmtree(HOME, ignore_errors=True)
     with s3.kept_in(HOME, S3_CA, str(cluster().machines.host_address)) as bucket:
