@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ..model.api import Api
 from ..model.codec import decode
-from .stored import Record
 
 
 @dataclass(frozen=True)
@@ -19,7 +19,7 @@ class Source:
     has_edits: bool | None = None  # whether files differed from the commit
 
     @classmethod
-    def of(cls, record: Record) -> Source:
+    def of(cls, record: Api) -> Source:
         """Return a record's source. Version 1 recorded only the commit."""
         return decode(cls, record.get("source") or {"commit": record.get("commit", "")})
 
