@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import posixpath
+import shlex
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
@@ -64,6 +65,9 @@ class Backups:
         cluster.select(services, service)
         self._places = parts.places_of(services, cluster.stack)
 
+    def _advice(self, *words: str) -> str:
+        return shlex.join([PROGRAM, "volume", *words, "--stack", self._cluster.stack])
+
     def _program(self, words: Sequence[str]) -> Iterator[bytes]:
         self._session.request("backup_program", words=list(words))
         return output_of(self._session)
@@ -92,7 +96,7 @@ class Backups:
         place, inner = parts.locate(self._places, path, self._service)
         source, *earlier = self._candidates(place)
         if source.is_dump:
-            raise PartError(f"{path} has a dump. Get it: {PROGRAM} volume download {place.service}")
+            raise PartError(f"{path} has a dump. Get it: {self._advice('download', place.service)}")
         if not self._print_files(place, source, inner):
             self._print_files(
                 place, parts.find(self._program, [source, *earlier], inner).source, inner
@@ -121,14 +125,14 @@ class Backups:
             return self._download_database(name)
         raise PartError(
             f"{name} is neither a full path, nor a service, nor a database of the stack postgres, "
-            f"such as {self._cluster.stack}_main. To list the paths: {PROGRAM} volume files"
+            f"such as {self._cluster.stack}_main. To list the paths: {self._advice('files')}"
         )
 
     def _download_path(self, path: str) -> Path:
         place, inner = parts.locate(self._places, path, self._service)
         sources = self._candidates(place)
         if sources[0].is_dump:
-            raise PartError(f"{path} has a dump. Get it: {PROGRAM} volume download {place.service}")
+            raise PartError(f"{path} has a dump. Get it: {self._advice('download', place.service)}")
         part = parts.find(self._program, sources, inner, measures=True)
         if part.entry.kind not in ("file", "dir"):
             raise PartError(f"{path} is neither a file nor a folder. Download its folder.")
@@ -146,7 +150,7 @@ class Backups:
                     stem, suffix = posixpath.splitext(posixpath.basename(entry.path))
                     if stem == "dump" and entry.kind == "file":
                         return self._save(Part(source, entry, entry.size), service + suffix)
-        raise PartError(f"The backups have no dump of {service}. See: {PROGRAM} volume files")
+        raise PartError(f"The backups have no dump of {service}. See: {self._advice('files')}")
 
     def _save(self, part: Part, name: str) -> Path:
         file = downloads.place(self._cluster.stack, part.source.time, name)
