@@ -15,4 +15,5 @@ breaking_changes:
     without the monitoring stack. Let a webhook accept documents with the key ``problem`` in place of ``release``. An entry
     ``heartbeat`` covers a dead server.
 bugfixes:
+  - Backups - a restore to a time during a backup no longer combines its dump with the files of the backup before.
   - Releases - a release is rejected if the scan for files outside volumes fails after the build.

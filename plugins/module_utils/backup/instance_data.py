@@ -85,7 +85,7 @@ def plan(
             notes.append(f"{name} stays as it is, because {origin.stack} has no such volume.")
         else:
             try:
-                source = parts.candidates(twin, sources, request)[0]
+                source = parts.candidates(twin, sources, request, fits_dumps=True)[0]
             except parts.NoSnapshotError:
                 notes.append(f"{name} stays as it is, because {twin} has no such backup.")
             except parts.PartError as problem:
@@ -102,7 +102,7 @@ def plan(
         _add_databases(result, stack, replace(origin, keys=keys), _moment(request, copies))
         result.lines.append(
             f"The copy is not anonymised: everyone who can use {stack} sees production's data. "
-            "Of the replaced copies, only the last is kept."
+            "Of earlier copies of production, only the last is kept."
         )
     result.lines[:0] = notes
     return result

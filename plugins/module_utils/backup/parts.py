@@ -103,10 +103,20 @@ def locate(places: Sequence[Place], path: str, service: str = "") -> tuple[Place
     return place, path[len(place.target) + 1 :]
 
 
-def candidates(volume: str, sources: Sequence[Source], request: Request) -> list[Source]:
-    """List a volume's snapshots, from the requested one back in time. Raises PartError."""
-    copies = [one for one in sources if plain_name(volume) in (plain_name(one.volume), one.path)]
-    allowed = sorted(restores.selected(request, copies), key=lambda one: (one.used, one.time))
+def candidates(
+    volume: str, sources: Sequence[Source], request: Request, fits_dumps: bool = False
+) -> list[Source]:
+    """List a volume's snapshots, from the requested one back in time. Raises PartError.
+
+    With `fits_dumps`, a time during a backup selects that backup.
+    """
+
+    def is_own(source: Source) -> bool:
+        return plain_name(volume) in (plain_name(source.volume), source.path)
+
+    relevant = [one for one in sources if is_own(one) or (fits_dumps and one.is_dump)]
+    copies = filter(is_own, restores.selected(request, relevant))
+    allowed = sorted(copies, key=lambda one: (one.used, one.time))
     if not allowed:
         when = f" for snapshot={request.snapshot}" if request.snapshot else ""
         raise NoSnapshotError(
@@ -161,7 +171,9 @@ def find(program: Program, sources: Sequence[Source], inner: str, measures: bool
         if part := look_up(program, source, path_in(source, inner), measures):
             return part
     older = " or an earlier one" if len(sources) > 1 else ""
-    raise PartError(f"{inner} is not in {sources[0]}{older}.")
+    option = f" --stack {sources[0].stack}" if sources[0].stack else ""
+    advice = f"To list a folder: monsterstack volume files FOLDER{option}"
+    raise PartError(f"{inner} is not in {sources[0]}{older}. {advice}")
 
 
 def contents(program: Program, snapshot: str, path: str) -> Iterator[bytes]:

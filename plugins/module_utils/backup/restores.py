@@ -22,7 +22,7 @@ from ..model.times import last_second, shown_time
 from ..nodes import drain
 from ..stackfile import mounts
 from ..stackfile.schedule import is_run
-from .snapshot_choice import THIS, Choice, Source, Target, choose, cluster_name, is_of
+from .snapshot_choice import THIS, Choice, Source, Target, choose, cluster_name, is_of, until
 
 # The label of a service that a restore has stopped: the IDs of the nodes that had its tasks.
 PAUSED = stopped.RESTORING
@@ -348,7 +348,7 @@ def selected(request: Request, sources: Sequence[Source]) -> list[Source]:
     if _is_id(request.snapshot, sources):
         return [one for one in allowed if one.id.startswith(request.snapshot)]
     end = last_second(request.snapshot)
-    return [one for one in allowed if end is None or one.time <= end]
+    return allowed if end is None else until(allowed, end)
 
 
 def _of_stack(

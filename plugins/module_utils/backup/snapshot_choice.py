@@ -15,6 +15,8 @@ from ..model.times import shown_time
 
 # For so long, a new swarm counts as the replacement of a lost one that still awaits its data.
 RECOVERY_SECONDS = 7 * 86400
+# A volume's first snapshot belongs to the backup of a dump that is at most so much older.
+FIRST_BACKUP_SECONDS = 1800
 SHARED_HOST = "shared-storage"
 THIS, UNTAGGED = "this", "untagged"
 
@@ -239,3 +241,30 @@ def _remark(chosen: Source, heads: Sequence[Source], target: Target) -> str:
         texts.append(f"For {kind} of {_whose(other, target)}, add -e snapshot={other.id[:8]}.")
     text = " ".join(texts)
     return text[:1].lower() + text[1:]
+
+
+def until(sources: Sequence[Source], end: int) -> list[Source]:
+    """Return the snapshots up to a time, and the files of a backup that was running then.
+
+    A backup saves the files after the dumps. With older ones, rows would name missing files.
+    """
+    earlier = [one for one in sources if one.time <= end]
+    later = sorted((one for one in sources if one.time > end), key=lambda one: one.time)
+    dumps: dict[tuple[str, str], Source] = {}
+    last: dict[tuple[str, str, str], int] = {}
+    for one in sorted(earlier, key=lambda one: one.time):
+        last[one.cluster, one.host, one.volume] = one.time
+        if one.is_dump:
+            dumps[one.cluster, one.stack] = one
+    for one in later:
+        if not (dump := dumps.get((one.cluster, one.stack))):
+            continue
+        key = one.cluster, one.host, one.volume
+        if one.volume == dump.volume:  # the next backup has begun
+            del dumps[one.cluster, one.stack]
+        elif not one.is_dump:
+            before = last.get(key, dump.time - FIRST_BACKUP_SECONDS)
+            if one.time - dump.time < dump.time - before:
+                earlier.append(one)
+            last[key] = one.time
+    return earlier

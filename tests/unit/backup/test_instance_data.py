@@ -43,7 +43,7 @@ def service(stack, source, options):
     return {"ID": stack, "Spec": spec}
 
 
-def plan(live, test, driver=None, restored=None, origin=ORIGIN, **more):
+def plan(live, test, driver=None, restored=None, origin=ORIGIN, dumps=(), **more):
     options = {"DriverConfig": driver} if driver else {}
     services = [service("shop", live, options), service("test", test, options)]
     volumes = restores.mounted(services, [], [NODE])
@@ -51,7 +51,7 @@ def plan(live, test, driver=None, restored=None, origin=ORIGIN, **more):
     found = {test: {"used": 1, "containers": [], "restored": restored}}
     request = restores.Request("test", "TIME", cluster="c", **more)
     nodes = [restores.Node("m1", "m1", "n1", found)]
-    return instance_data.plan(origin, request, volumes, nodes, sources)
+    return instance_data.plan(origin, request, volumes, nodes, [*sources, *dumps])
 
 
 @pytest.mark.parametrize("names", [("shop_media", "test_media"), ("/srv/shop", "/srv/test")])
@@ -62,6 +62,12 @@ def test_a_volume_gets_the_snapshot_of_its_twin_and_the_database_the_same_moment
     assert result.stop == ["test_web"]
     request = {"database": "test_main", "from_database": "shop_main", "is_sample": True}
     assert result.databases == [{**request, "time": "1970-01-01T00:01:00"}]
+
+
+def test_the_time_of_a_dump_loads_the_files_that_were_saved_after_it():
+    dump = Source("d", "shop_db", "m1", 7190, 7190, stack="shop", cluster="c", is_dump=True)
+    result = plan("shop_media", "test_media", dumps=[dump], snapshot="1970-01-01T01:59:50")
+    assert [entry["source"] for entry in result.hosts["m1"]] == ["7200"]
 
 
 @pytest.mark.parametrize(

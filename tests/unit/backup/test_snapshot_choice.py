@@ -152,3 +152,39 @@ def test_snapshot_and_to_time_accept_now_and_latest(text):
 )
 def test_snapshot_and_to_time_reject_an_invalid_time(text):
     assert errors(text) == (1, 1)
+
+
+def hourly(volume, offset, hours=(1, 2, 3), stack="shop"):
+    moments = [hour * 3600 + offset for hour in hours]
+    known = {"stack": stack, "is_dump": volume == "db", "cluster": "own"}
+    return [restores.Source(f"{volume}{at}", volume, "m1", at, at, **known) for at in moments]
+
+
+@pytest.mark.parametrize(
+    ("files", "end", "expected"),
+    [
+        (hourly("media", 30), 7210, 7230),
+        (hourly("media", 30, hours=(2, 3)), 7210, 7230),
+        (hourly("media", 30), 7209, 3630),
+        (hourly("media", 30), 10000, 7230),
+        (hourly("media", 0), 7210, 7200),
+        (hourly("media", 11, hours=(1, 3)), 7210, 3611),
+        (hourly("media", 0, hours=(3,)), 7210, None),
+        (hourly("media", 30, stack="blog"), 7210, 3630),
+    ],
+    ids=[
+        "during a backup",
+        "during its first backup",
+        "before the dump",
+        "between two backups",
+        "saved before the dump",
+        "missing in that backup",
+        "added later",
+        "another stack's",
+    ],
+)
+def test_a_dump_gets_the_files_of_its_own_backup(files, end, expected):
+    request = restores.Request("shop", "T", cluster="own", snapshot=times.shown_time(end))
+    chosen = restores.selected(request, [*hourly("db", 10), *files])
+    assert max((one.time for one in chosen if one in files), default=None) == expected
+    assert max(one.time for one in chosen if one.is_dump) <= end
