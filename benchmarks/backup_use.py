@@ -135,6 +135,8 @@ def main() -> None:
     with s3.kept_in(HOME, S3_CA, str(cluster().machines.host_address)) as bucket:
         if is_new:
             set_up(bucket)
+        # A scheduled backup would share the server's processor with one command of a pair.
+        cluster().managers[0].run("systemctl stop swarm-backup@backup.timer")
         for megabytes in options.megabytes:
             for row in options.rows:
                 rows[row](megabytes, options.runs)
