@@ -381,8 +381,6 @@ releases:
         - A release whose env file on the disk differs from the vault's copy now names
           the variables in its last lines, also when nothing else changes. In a terminal
           it asks which copy to use; ``--yes`` keeps the vault's.
-        - A run that got Ctrl-C while it renewed its lock left that lock until it
-          expired.
         - A route's ``path`` ends at a segment, so ``/blog`` no longer takes ``/blogroll``.
           Add a route for each such address that you need. Routes with ``users`` or
           ``allow`` keep all their addresses.
@@ -391,6 +389,8 @@ releases:
           updates, the virtual IP or the edge's certificates and limits. Preflight
           rejects it with the check ``older-checkout``. Deleting a setting still ends
           it. In a shallow clone, write the value that the message names instead.
+        - A run that got Ctrl-C while it renewed its lock left that lock until it
+          expired.
         - After the only manager's address has changed, the doctor tests the new address,
           and no longer advises removing that node.
         - An env file whose lines end with CR alone is read line by line.
@@ -629,3 +629,555 @@ releases:
       - snapshot-clusters.yml
       - volume-keep.yml
     release_date: '2027-01-04'
+  2.0.0:
+    changes:
+      breaking_changes:
+        - 'A ``deploy`` without a tag builds edited sources under an automatic tag
+          in every stack, so it is never green with the old code. To release only
+          the stack file, run ``apply``. With ``auto_tag: false``, edited sources
+          are rejected until you name a tag.'
+        - A bundled stack keeps every image that the inventory does not name until
+          ``deploy --pull``, so no new default migrates a database unasked. The key
+          ``former_images`` is gone; delete it from a copied definition.yml.
+        - A database in a writable mount is no longer sent as a read-only config,
+          where writes fail. Its folder is data, and a single file is an error (``mount-data``).
+          If the service only reads the database, add ``:ro`` before the next release.
+        - A dollar that cuts a value short is rejected (``env-dollar``), so the password
+          ``k7$Rt9`` no longer becomes ``k7``. If a database was created with the
+          short value, write that value.
+        - A first release is rejected if a public service's signing key or administrator's
+          password is empty, an example's or a placeholder (``secret-public``), so
+          nobody can log in with it. ``init`` generates those that come from an env
+          file. Run ``monsterstack env set NAME``. An offline lint cannot tell that
+          a stack runs, so add ``-e skip_checks=secret-public`` to an older ``ci/lint``.
+        - A generated registry password is hashed at bcrypt's lowest cost, which makes
+          every push and pull faster. A chosen password keeps cost 10. The next ``apply``
+          restarts the registry once. Version 1 then rejects the password, so upgrade
+          every controller and pipeline.
+        - A hook no longer sees the undocumented variables ``stack_images``, ``stack_settings``
+          and so on. Read the variable ``hook``.
+        - A mount that a ``!reset`` or ``!override`` list of ``init`` lacks now arrives,
+          so its data is kept. If you may have left it out on purpose, ``volume-overridden``
+          rejects the release. Add the printed entry, or list the rule under ``lint.ignore``.
+        - A new volume no longer starts empty while its local folder has a database
+          or untracked files (``data-not-imported``). Answer the question, run the
+          printed ``volume import``, or pass ``--skip-checks data-not-imported``.
+        - A plain stack file gets a named volume at each ``VOLUME`` of an image, for
+          a service with one replica, so its data survives a new task. The manager
+          pulls the image to read it. A running service gets the volume with its next
+          change. If that release is rejected for the task's files, run the ``monsterstack
+          volume keep`` that it prints.
+        - 'A preview or another instance without a vault file gets values of its own,
+          by the rules of ``add-staging``, so its migration cannot reach production''s
+          database. The rule ``env-shared`` is gone, and a running instance is rejected
+          before its values change. To keep them, add ``shared: [.env]``, with the
+          file''s path from the project''s folder, to its entry in ``stacks``.'
+        - A range under ``allow`` leaves out Docker's default gateways, ``172.17.0.1``
+          to ``172.31.0.1``, so it no longer admits every IPv6 client. If containers
+          call such a route on their own node, and all IPv6 clients may do so too,
+          add the gateway as a single address.
+        - A release asks once whether production gets an edit of an env file that
+          the vault has, and is rejected without an answer (``env-vault``), so a replaced
+          key cannot stay live unnoticed. Run ``monsterstack env import`` or ``monsterstack
+          env ignore`` once.
+        - A release fails if a service serves ``localhost`` and rejects its route's
+          name, so a host filter is no longer green. Allow the name, or give the route
+          ``expect``.
+        - A release from a clone that lacks the running release's commit asks, and
+          is rejected without an answer, so it no longer undoes a colleague's work.
+          Run ``git pull``, or add ``--skip-checks stale-clone``.
+        - 'A release is rolled back if a route that responded now gives 400, 403,
+          an endless redirect or a redirect to localhost, so a broken site no longer
+          stays. If the response is right, give the route ``expect: STATUS``.'
+        - A release requests a missing path of each public route, so no site goes
+          live with a debug page, whatever turns it on. It rolls back, and a first
+          release loses that service's routes. Follow the printed remedy, or list
+          ``route-debugger`` under ``lint.ignore``.
+        - A release that would open a closed port, as after a route's login is deleted,
+          is rejected, so no site appears in plain HTTP. To open the port, add the
+          line with ``public_ports`` that it prints.
+        - A route below a guarded path with a trailing slash now gets its requests,
+          so ``/admin/`` no longer switches off the ``allow`` of ``/admin/billing``.
+          If the inner route also needs the outer one's ``users`` or ``allow``, repeat
+          them there.
+        - 'A route with 5xx or an endless redirect fails every run until it responds,
+          also in a first release, so a green run means a working site. The release
+          stays. If the response is right, give the route ``expect: STATUS``.'
+        - 'A service no longer starts without a setting that it needs. A new ``privileged``,
+          ``devices``, ``pid`` or ``security_opt`` with a profile is rejected, and
+          so are a new ``tmpfs``, ``shm_size`` or ``network_mode`` that cannot be
+          translated, a second YAML document and an unknown tag. With ``dialect: compose``,
+          this holds for the ``security_opt`` of a running service too. Remove them.'
+        - A service with the official ``mongo`` image is dumped, drilled and restored
+          like PostgreSQL and MySQL, because a copy of its files may not open. If
+          the backup cannot log in, set ``MONGO_INITDB_ROOT_USERNAME`` and ``MONGO_INITDB_ROOT_PASSWORD``.
+        - A stack's new overlay networks are encrypted, also the implicit ``default``,
+          so that queries do not cross the Internet as plain text. Let ESP pass between
+          the nodes, or set ``swarm_encryption`` to ``false``.
+        - A task that could not be scanned for such data, as on an unreachable node
+          that Swarm still uses, rejects these commands too, so that unseen files
+          are not deleted. Make the node reachable, or add ``--skip-checks container-data``.
+        - 'A worker that has exited with 0 is started again by the next release, and
+          by itself if its Compose service has no ``restart``. A script that outlasts
+          its release may therefore run a second time. Give it ``restart: "no"``.'
+        - An archive has a tested dump in place of a running database's files, which
+          may not open, and a consistent copy of each SQLite database. Earlier archives
+          still open. Install version 2 on every controller that restores a new one.
+        - An ended task no longer counts as a replica, so a worker that is down shows
+          as a problem. A script that has done its work shows as ``completed``, with
+          0 of 0 tasks in ``result.json``. Read its ``verdict`` instead of ``running``.
+        - An instance's ``domain`` also moves the routes for subdomains of the first
+          host, so that a staging site calls its own API. Point those names to the
+          servers.
+        - Backups - they run hourly by default, so a dead server costs at most an
+          hour of writes, and the last 24 are kept. Their ``before`` commands run
+          as often. For nightly backups, set ``volume_backup_schedule`` to ``"02:30"``.
+        - Corrected settings, including hardening, arrive with ``apply`` and no longer
+          wait behind the label ``monsterstack.swarm.deferred``. ``apply --dry-run``
+          names the services that change. Delete that label and ``deferred-while``
+          from your own stack files.
+        - Data that a task wrote outside its volumes rejects every command that would
+          replace or remove the task, in every project (``container-data``, ``container-database``),
+          and is an error in ``doctor``. Uploads are thus no longer deleted with a
+          warning. Run ``monsterstack volume keep``, or name the paths in the label
+          ``monsterstack.swarm.disposable``.
+        - Doctor - it fails for data without a backup, so that a pipeline notices
+          it. Run ``add-backups``, or set ``volume_backup_declined`` to ``true``.
+        - Edge - a request that matches no route gets the maintenance page with status
+          503 instead of 404, so clients and search engines try again while the edge
+          starts and during a recovery. Change checks that expect 404.
+        - 'Env files and secrets'' files that git ignores enter no build, so no image
+          has or serves them. If a service may need one, the release is rejected by
+          ``env-built``: pass the file with ``env_file``, or add ``!.env`` to ``.dockerignore``.'
+        - Every release of a project from ``init`` leaves out the mounts of sources,
+          so later mounts and later services with ``.:/app`` work. To keep a mount
+          of sources, list it in ``compose.server.yml``.
+        - 'Every release withholds the ports of databases and consoles, ports bound
+          to one address and ports that bypass a route''s login, so none is public
+          by accident. With ``dialect: compose``, every port is withheld unless definition.yml
+          opens it. If a running service publishes such a port, its next release is
+          rejected: add the line ``public_ports: {SERVICE: [PORT]}`` that it prints.'
+        - 'Ignoring ``volume-moves`` or ``bind-moves`` no longer removes pins, which
+          also freed databases. Both rules are notices now. Replace the entry in ``lint.ignore``
+          with ``cache: true`` for each volume that may be left behind. The module
+          ``stack_release`` has lost its option ``ignore``; delete it.'
+        - New nodes install security updates every night, because ``docker_engine_security_updates``
+          is ``auto`` by default. Nodes of an existing swarm keep their setting. Set
+          it to ``unmanaged`` to leave new hosts alone too.
+        - Nodes - ``node replace`` and ``node remove --dead`` restore a dead server's
+          volumes from the backup before their services start, also with ``--data
+          lost``. That option now only lets data without a backup start empty. Drop
+          it, and the ``volume restore`` after it, from your scripts.
+        - Notifications - after ``apply``, the receivers also hear of failed backups
+          and of routes and services that stay down, without the monitoring stack.
+          Let a webhook accept documents with the key ``problem`` in place of ``release``.
+          An entry ``heartbeat`` covers a dead server.
+        - 'Ports 25 and 53 are no longer newly published through the routing mesh
+          (``port-mesh``), where a mail or DNS server would trust every client. Publish
+          them with ``mode: host``.'
+        - 'Several replicas that write to a local volume, and services that write
+          to a host folder, are pinned to one node, so that none starts with a part
+          of its data. A folder on a network mount is not pinned. To let a service
+          move, set ``cache: true`` for the volume or the path under ``volumes`` in
+          definition.yml.'
+        - The checks ``older-checkout`` and ``stale-clone`` reject a run if git cannot
+          read the project's repository, and ``older-checkout`` no longer takes a
+          weaker value in a shallow clone for a deliberate change. An old checkout
+          can thus no longer shorten the backups' retention. Follow git's message,
+          or run ``git fetch --unshallow``.
+        - The command ``recover`` rejects ``--snapshot``, ``--from-cluster`` and ``--existing
+          replace`` for stacks that it has already released with other data, instead
+          of ignoring them. Use ``monsterstack volume restore``.
+        - The doctor fails for a stack's unencrypted network with tasks on several
+          nodes (``network-plain``). No release recreates such a network by itself.
+          Run the command that the doctor prints.
+        - The guesses ``route-tls``, ``route-scheme``, ``database-tables`` and ``network-external``
+          are gone, because a release observes redirect loops, plain links, 5xx and
+          missing networks in any application. Take these names out of ``lint`` in
+          definition.yml.
+        - The new rule ``data-abandoned`` rejects a release in which a renamed service
+          or volume would start empty, or replicas would leave a part of their data
+          on another node. Add the ``name`` that the message prints, or pass ``--skip-checks
+          data-abandoned``.
+        - The new rule ``database-version`` rejects PostgreSQL, MySQL, MariaDB and
+          MongoDB on the data of another major version, which they cannot open or
+          convert for good. Keep the old tag, or follow "A database's major upgrade"
+          in docs/common-applications.md.
+        - The rule ``secret-known`` includes ``secret-empty``, and no longer searches
+          the code for keys, where it missed most; ``init`` says so. Delete ``secret-empty``
+          from ``lint.ignore``.
+        - The rules ``port-address``, ``port-loopback``, ``port-database``, ``port-console``
+          and ``route-open`` are replaced by ``port-withheld`` and ``port-undeclared``.
+          Delete them from ``lint.ignore``.
+        - The scheduled backup saves the files that tasks wrote outside their volumes,
+          and fails if it cannot scan or copy them. They now survive a lost server.
+          Run ``monsterstack apply``, and add ``STACK.container-data`` to ``volume_backup_exclude``
+          if you do not want them.
+        - The scheduled backup takes every host folder that a service writes to, and
+          ``volume restore`` brings it back with its stack, so a green backup no longer
+          lacks uploads. Add a large folder that you do not need to ``volume_backup_exclude``.
+        - 'Two roles have the names of their playbooks: ``survey`` is ``preflight``,
+          and ``recovery`` is ``recover_quorum``. In playbooks of your own, change
+          the prefixes of their inputs and results in the same way, as in ``preflight_lock``.'
+        - Unquoted variables, labels and build arguments keep their text, so ``01234``
+          no longer becomes ``668``, nor ``True`` ``true``. If ``env-number`` rejects
+          a release, put the running value in quotes.
+        - 'With ``auto_pull: true``, a service with data keeps its image, so that
+          no deploy upgrades a database by accident. Run ``monsterstack deploy --pull``
+          to update it.'
+        - 'With ``dialect: compose``, the ports 25, 465, 587 and 53 under ``public_ports``
+          are published in mode host, so that a mail or DNS server does not trust
+          every client. On several nodes, point clients to the service''s node.'
+        - 'Without ``dialect: compose``, a new value in an ``env_file`` that Compose
+          reads differently is rejected, so ``DEBUG="False"`` no longer arrives with
+          its quotes by accident. Running values stay. Set the value with ``monsterstack
+          env set``.'
+        - Without the edge, the stacks ``monitoring``, ``map`` and ``portainer`` publish
+          no port, so no login crosses the network as plain HTTP. Add ``edge`` to
+          ``stacks``, or run the ``monsterstack forward`` that ``apply`` prints.
+        - '``--force`` skips no check that protects data or access, so an option that
+          was typed for a host''s clock cannot also start an empty database. That
+          includes ``database-in-use``, ``edge-certificates``, ``pin-label``, ``shared-storage``
+          and the bold rules in docs/lint.md. Pass ``--skip-checks NAME`` instead.'
+        - '``ansible.cfg``, definition.yml, the inventory and ``artifacts/`` stay
+          out of every stack''s build contexts, so a run causes no rebuild. If an
+          image needs them, add ``auto_tag: false``.'
+        - '``auto_pull`` is off by default, so no deploy upgrades a database unasked.
+          Update images, also those of the bundled stacks, with ``deploy --pull``,
+          or add ``auto_pull: true`` to definition.yml.'
+        - '``database-replicas``, ``database-volume``, ``volume-external``, ``volume-unknown``
+          and ``start-first`` under ``volume-writers`` are errors for what a release
+          would newly do, because each loses or splits data. Follow the remedy in
+          the message, or name the rule under ``lint.ignore``.'
+        - '``database-wipe`` rejects a command that empties the database at each start
+          or in a job, such as ``migrate:fresh``. Remove the command; for a demo,
+          list the rule under ``lint.ignore``.'
+        - '``dialect: compose`` implies ``backup_all`` and ``print_url``, so an archive
+          has every volume. To archive only the listed volumes, add ``backup_all:
+          false``.'
+        - '``env`` changes only the vault, so a live key never replaces the test key
+          in a laptop''s ``.env``. Its first change creates the vault file, and a
+          vault password if the project has none. Give colleagues and pipelines that
+          password.'
+        - '``init NAME`` writes a Compose application, so the example runs with ``docker
+          compose up`` and has the layout of every other project. In a new project,
+          edit ``compose.yml`` instead of ``stacks/NAME/docker-stack.yml``. Existing
+          projects need no change.'
+        - '``init`` and ``add`` change less of what a Compose file states. They keep
+          a development command and its variables, Traefik''s options, an external
+          network and a mount of ``/path/to``. The lint or the release names a development
+          server, a debug page, plain links, a missing network and a missing folder.
+          Follow that message.'
+        - '``init`` and ``add`` no longer read the settings of nginx and Caddy, so
+          a misread file cannot remove a proxy or hide a service from the checks for
+          debuggers and known keys. These checks cover every service beside a routed
+          proxy, except databases. The proxy stays, and a release reports its redirect
+          loop. Let it serve plain HTTP. Existing override files work as before.'
+        - '``lint --render-secrets`` lets git ignore its file, and rejects a file
+          that git tracks, so no commit gets the secrets. Name a file in ``artifacts/``.'
+        - '``move-database`` is rejected if it would take a database out of the backups.
+          Set ``postgres_env.REPOSITORY`` first.'
+        - '``rollback.yml`` returns to the previous release, as ``monsterstack rollback``
+          does, so it also undoes a change of settings. To go further back, add ``-e
+          release=N``.'
+        - '``route-access`` is an error in every project, so a login in labels without
+          effect no longer leaves a site open. Give the route ``users`` or ``allow``.'
+        - '``route-debugger`` rejects a debugger or a framework''s debug mode on a
+          public route, which shows code and secrets. Turn it off, or give the route
+          ``allow`` or ``users``.'
+        - '``site.yml`` closes Swarm''s ports and the registry to everybody but the
+          nodes, over IPv4 and IPv6, so that no stranger can send packets into an
+          overlay network. List other clients of the registry, and machines that you
+          join by hand, in ``docker_engine_swarm_ports_from``.'
+        - '``staging-equal`` is an error for every instance, and ``staging-shared``
+          also rejects a new read-only mount, so no instance gets a secret, volume
+          or folder of production. List what is intended under ``shared`` in its entry
+          in ``stacks``.'
+        - '``swarm_repair_endpoints`` is on by default, so a task that Swarm''s network
+          has lost gets traffic again. The next run installs the timer. To do without
+          it, set ``swarm_repair_endpoints: false``.'
+        - '``tmpfs``, ``shm_size``, ``network_mode``, ``!reset`` and ``!override``
+          work in plain stack files, so a port that a later file resets is closed.
+          Remove those that your services must not get.'
+        - '``volume backup`` and its drill cover the stack ``postgres``, and fail
+          if that has no repository, so that a green run has all data. Set ``postgres_env.REPOSITORY``.'
+        - '``volume keep --task ID`` decides only conflicts, so the files of the other
+          tasks and those in the volume are no longer lost from the site. To leave
+          a path out, add it to the label ``monsterstack.swarm.disposable``.'
+        - '``volume-hides`` rejects a build whose changed files a volume would hide,
+          so no release is green with old code. Follow the printed remedy, or pass
+          ``--skip-checks volume-hides``.'
+      bugfixes:
+        - A Redis whose data a release keeps in a volume no longer gets the notice
+          that it has none.
+        - A SQLite file that is included or mounted without its folder is backed up
+          with the rows in its WAL.
+        - A backup leaves out a repository inside an included folder, and a restore
+          never overwrites the repository.
+        - A backup saves a stack's databases before its files, so that restored rows
+          do not name missing uploads.
+        - A build's log is masked like a task's, so its arguments and secrets no longer
+          appear on the screen, in ``result.json`` or in ``junit.xml``.
+        - A failed release prints a crashed task's log once, and lists the services
+          that were rolled back once.
+        - A range under ``allow`` also leaves out a node's gateway from an address
+          pool other than Docker's default.
+        - A read-only mount from the home folder can be dropped in ``compose.server.yml``
+          without a further error.
+        - A rehearsal no longer takes production's virtual IP.
+        - A release no longer waits for an unchanged service whose node dies meanwhile.
+          The run fails, and the release stays.
+        - A release that is rejected after the nodes were inspected no longer ends
+          with an internal error of Ansible.
+        - A run works through another manager if the first one's disk is full.
+        - A service that does not run as root can write to a new volume whose folder
+          its image lacks, such as in staging or after a recovery. A release creates
+          such a volume with the mode 0777.
+        - A variable without a value causes no warning if an override file replaces
+          the value that has it.
+        - A vault, Compose file or ``ansible.cfg`` that root rewrites keeps its owner.
+        - Alerts name ``monsterstack`` commands, which work in a project.
+        - An engine keeps its image store when ``docker_engine_config`` sets other
+          ``features``.
+        - Backups - a restore to a time during a backup no longer combines its dump
+          with the files of the backup before.
+        - Ctrl-C at a question of ``init`` or ``add`` ends the command, and ``--yes``
+          asks nothing.
+        - Images on standby no longer fill the disk of containerd's folder, and the
+          manual's move to another disk includes that folder.
+        - Nodes - after the loss of the registry's server, services could not start
+          on other nodes. The new registry now gets the images of the running and
+          the previous releases from the nodes, and the others are built again.
+        - Releases - a release is rejected if the scan for files outside volumes fails
+          after the build.
+        - Session files of PHP and Flask, and the files of ``mongosh`` and of Portainer's
+          agent, no longer count as data.
+        - Status and the doctor count a global service's task that cannot start, list
+          a route whose service has no task, and say when the node of a missing PostgreSQL
+          member is down or has left. Status names a full disk.
+        - The ``volume keep`` command that ``mount-dropped`` prints adds the volume
+          even if no task has data yet.
+        - The check ``older-checkout`` follows symbolic links in the inventory, and
+          works in a git hook.
+        - The command ``env set`` and the rule ``task-rejected`` reject a variable
+          of 128 KiB or more, and ``env`` names a file that is too large.
+        - The command ``init`` lists the Compose files in ``.dockerignore``, so that
+          their edits need neither a build nor the registry.
+        - The command ``recover`` called an empty PostgreSQL restored after one restart.
+          A further run now deletes the empty cluster that the recovery has created,
+          so a corrected repository needs no reinstallation.
+        - The command ``recover`` ignored ``--snapshot`` after a failed release. It
+          now restores that stack again.
+        - The command ``recover`` rolled back a live volume of one stack when it recovered
+          another stack that mounts it.
+        - The command ``recover`` took a server whose engine was stopped or locked
+          for an empty one, and turned its backups off. It now rejects such a server,
+          and a further run turns the timers of an affected one on again.
+        - The command works with ``LC_ALL=C``.
+        - The doctor's estimate of a node's failure includes the quorum of PostgreSQL's
+          etcd, and no longer advises a second node for a service with local data.
+        - The drill no longer calls the file of a newer SQLite damaged.
+        - The error for a mount of the whole project has the lines to write, also
+          in a later lint.
+        - The output of completed and scheduled jobs, of health checks and of failed
+          hooks is masked like a task's log.
+        - The release after ``env unset`` is no longer rejected as ``env-lost``.
+        - The rule ``image-platform`` also checks images that BuildKit 0.31 or newer
+          has built.
+        - The run after an interrupted release judges the routes and services against
+          the last good release. It recorded a release that responded with 500 as
+          good.
+        - Verbose output no longer has the environment values of a release or of its
+          rollback.
+        - With the containerd image store, the default of Docker 29, an image that
+          several services or stacks share keeps its base, no longer restarts an unedited
+          service, and is removed when its last stack retires it.
+        - '``--force`` no longer starts a service that an unfinished ``volume keep``
+          has stopped.'
+        - '``bind-written`` names a writable mount of a file such as ``.env``, which
+          becomes a read-only config.'
+        - '``env set`` stores any value of one line in an ``env_file``, also without
+          ``dialect: compose``.'
+        - '``init`` rejects a ``.env``, its example, a ``.gitignore`` or a ``.dockerignore``
+          that it would misread because of its encoding, and reads a Dockerfile with
+          a comment in Windows-1252.'
+        - '``pipx install`` gives ``ansible-playbook``, ``ansible-vault``, ``ansible-galaxy``
+          and ``ansible-doc`` without ``--include-deps``, which also linked the programs
+          of other dependencies.'
+        - '``recover`` says what other clones and projects must change. The errors
+          about a job behind a profile and about a mount of the whole project name
+          their remedies.'
+        - '``status`` no longer calls a cluster unhealthy for a volume whose first
+          backup is not due yet.'
+        - '``volume-hides`` no longer reports files that a start script or a job renews,
+          as ``collectstatic`` does.'
+      major_changes:
+        - Backups - ``volume files``, ``volume download`` and ``volume restore-file``
+          list, download and restore parts of a backup, by the application's paths.
+        - Databases - ``deploy --upgrade-database`` copies a stack's PostgreSQL, or
+          the bundled one, into a new major version. A rollback keeps a database's
+          newer major version.
+        - Staging - ``volume load`` gives an instance production's data, and keeps
+          its passwords. ``deploy --rehearse`` times a migration on that data, and
+          tests whether a rollback would work.
+      minor_changes:
+        - A build is pushed once to the cluster's registry, however many services
+          use it.
+        - A changed value in a committed env file causes no build, unless the Dockerfile
+          copies that file. The file leaves the build's context, so such a project
+          builds once more after the upgrade.
+        - A job before a release, such as a migration, starts, is awaited and is removed
+          in one call to the manager, instead of three. Its stack file is no longer
+          written to the manager's disk.
+        - A new, empty volume gets the files that git tracks in its local data folder.
+        - A node that lacks a database's image pulls it to load a dump.
+        - A plain stack file may have ``true`` and ``false`` without quotes under
+          ``environment`` and ``labels``.
+        - 'A release of new images or values, and a rollback, make two calls to the
+          manager after preflight: one locks, builds and observes, and one pushes
+          and deploys. ``docker_stack`` still creates a stack and changes its structure.'
+        - A release removes a renamed service before its successor opens the same
+          volume, without ``docker service scale``.
+        - A release whose route responds with 5xx prints the end of the service's
+          log, also if it does not roll back.
+        - A rollback no longer logs in to the registry again.
+        - A rollback, a restore, a recovery, a drain, node maintenance, a node's removal
+          and ``teardown`` first save a copy of the data outside volumes on its node.
+          ``volume keep`` brings it back, and ``result.json`` lists it under ``saved_copies``.
+        - A routed Compose service is checked four times a second while it starts.
+          The next release replaces its tasks once.
+        - A running database that gets no dump is reported as unproven by the backup,
+          the drill, ``volume backup list`` and ``doctor``.
+        - A service whose code opens an env file or a secret's file that stays out
+          of its image gets production's copy as a Swarm secret at the same path.
+          A file among a web server's pages is never supplied.
+        - A service without a ``failure_action`` gets ``rollback`` with its next new
+          tasks, so a failed update does not stay half-way after an interrupted run.
+        - After Ctrl-C, SIGTERM or a lost connection, a run names the release without
+          a verdict and the command that finishes it.
+        - An error in YAML names a no-break space or a Markdown fence as its cause.
+        - 'An ordinary ``deploy`` or ``rollback`` prints about ten lines: what changes,
+          when the site is live, warnings and the result. ``-v`` and a dry run print
+          the rest, and ``result.json`` has it under ``details``. A script that read
+          Ansible''s recap should read ``changed`` in ``result.json``.'
+        - An unknown name under ``lint.ignore`` or ``lint.errors`` is reported, and
+          rejects no release.
+        - Ignored env files stay out of builds in subfolders too, and with names such
+          as ``live.env``.
+        - In a terminal, a release offers to keep the data outside volumes, or to
+          mark it as disposable.
+        - Messages, ``ps``, ``top`` and the status page show ages and sizes in the
+          same units, such as ``4 days`` and ``256 MiB``.
+        - MonsterStack's services lose the label ``monsterstack.swarm.release``, which
+          made every new tag a change of structure.
+        - PostgreSQL - ``postgres_env.POSTGRES_VERSION`` selects the major version
+          of the bundled stack.
+        - The command ``add`` asks which Compose files to use, as ``init`` does.
+        - The command ``init`` names the variables without a value, and those with
+          a server on localhost.
+        - The command ``monsterstack apply --dry-run`` names every rejection at once,
+          up to the first invalid file.
+        - The command ``recover`` restores a stack's volumes as a part of its release,
+          with at most three further runs for a cluster's owner without ``--stack``.
+          The edge starts first, and production before staging.
+        - The command ``recover`` restores the files that tasks wrote outside volumes,
+          as saved copies for ``volume keep``.
+        - The credentials folder, the folder of archives and ``artifacts/`` get their
+          own ``.gitignore``, unless git tracks a file in them.
+        - The doctor reports nodes whose Swarm ports are open to others (``swarm-ports``).
+        - The plan names each volume that a release leaves unused.
+        - The playbook ``exec.yml`` prefers a healthy task, as ``monsterstack exec``
+          does.
+        - The rules ``update-pause``, ``update-monitor`` and ``rollback-many`` are
+          gone. ``client``, ``depends-on-missing``, ``label-unused``, ``spread-label``
+          and ``health-missing`` are notices, which ``lint.strict`` and ``lint.errors``
+          do not raise. The last one is only about ``start-first``.
+        - The rules ``volume-renewed`` and ``bind-host`` are removed. The scan of
+          containers and ``bind-missing`` decide instead.
+        - The scan for such data runs until it has a result, and the manager repeats
+          it after the build.
+        - '``compose-built``, ``build-ignored``, ``ignored-mac-address`` and ``ignored-cgroup-parent``
+          are notices.'
+        - '``deploy --values-only``, which ``env`` prints, gives the running release
+          new variables and secrets, without the working tree''s edits or code that
+          was rolled back.'
+        - '``init`` and ``add`` ask what each port becomes: the site, a path, a subdomain,
+          a public port, or closed. ``--expose SERVICE:PORT=ANSWER`` gives the same
+          answers. ``localhost:PORT`` in a value follows the answer, so a client and
+          an API on two ports work.'
+        - '``init`` and ``add`` copy production''s values into the vault, so a clone
+          needs no ``.env``.'
+        - '``init`` completes an existing ``.gitignore`` in every project, and ignores
+          an untracked ``.env``.'
+        - '``init`` keeps the encryption keys and administrators'' passwords of a
+          project that has a database in a local folder, because imported data depends
+          on them.'
+        - '``init`` no longer guesses an address from most variables'' names, and
+          leaves an address alone that is split over variables for its scheme, host
+          and port.'
+        - '``init`` turns ``APP_DEBUG``, ``FLASK_DEBUG`` and Django''s debug variable
+          off in ``compose.server.yml``.'
+        - '``init`` writes only ``dialect``, ``files`` and ``routes`` into definition.yml.
+          The other keys of an earlier ``init`` can be deleted.'
+        - '``releases`` shows each release''s commit and its subject, whether the
+          checkout had uncommitted edits, and the names of the changed variables and
+          secrets. It marks rollbacks.'
+        - '``volume keep`` edits a plain stack file too, and gives the volume to every
+          service that shared the folder under Compose.'
+        - '``volume keep`` merges the files of running and ended tasks and of saved
+          copies, from all nodes and for all services in one run. It asks only about
+          conflicts, never mixes the files of a database, and sets the other versions
+          aside.'
+        - '``volume restore container-data`` brings the backup of files outside volumes
+          back as saved copies, which ``volume keep`` merges.'
+      release_summary: Version 2 rejects a command that would lose data or leak a
+        secret, where 1.2 warned. One command replaces a dead server with its data,
+        a release is live sooner, and backups also serve for single files, staging
+        and rehearsals. Stored data opens as it is. Follow docs/upgrading.md.
+      removed_features:
+        - A definition in ``stack.yml`` is rejected. Rename it to ``definition.yml``.
+        - The Python library no longer has the import paths of version 1.1. It is
+          internal.
+        - The names that version 1 deprecated are removed, so each job has one name.
+          The next entries give their replacements.
+        - The playbooks ``survey.yml`` and ``command_line.yml`` are removed. Import
+          ``preflight.yml`` and ``options.yml``.
+        - The plugins that ``ansible-doc`` marked ``[INTERNAL]`` are private or removed,
+          so it lists only those that the manual shows. Run the playbooks instead,
+          which add preflight and locks.
+        - The role input ``stack_login`` is removed. Include ``login.yml`` of the
+          role ``registry`` before the role ``stack``.
+        - '``stack_verdict`` has no options ``settle``, ``interval``, ``max_failures``
+          and ``log_lines``. Delete them from your tasks; the defaults apply.'
+    fragments:
+      - brief-deploy.yml
+      - complete-backups.yml
+      - container-data.yml
+      - containerd-store.yml
+      - corrections.yml
+      - data-placement.yml
+      - dead-server.yml
+      - defaults.yml
+      - fewer-guesses.yml
+      - force.yml
+      - jobs-in-one-call.yml
+      - leaks.yml
+      - mounts.yml
+      - noise.yml
+      - observed-routes.yml
+      - old-names.yml
+      - ports.yml
+      - private-cluster-traffic.yml
+      - production-values.yml
+      - recover.yml
+      - registry-requests.yml
+      - release-calls.yml
+      - secrets.yml
+      - true-status.yml
+      - true-verdicts.yml
+      - typed-values.yml
+      - units.yml
+      - upgrade-steps.yml
+      - using-backups.yml
+      - volume-keep.yml
+    release_date: '2027-01-06'
