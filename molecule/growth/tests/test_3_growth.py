@@ -44,6 +44,10 @@ def services():
     return set(cluster().managers[0].run("docker service ls --format {{.Name}}").split())
 
 
+def server_version():
+    return postgres.inside(postgres.primary(), postgres.MEMBER, "psql -Atc 'SHOW server_version'")
+
+
 def assert_working(shop):
     order = shop.store()
     until(lambda: shop.orders()[order], 120, "the worker's receipt")
@@ -172,11 +176,19 @@ def test_three_members_keep_every_order_through_a_major_upgrade(shop):
         postgres.wait_for_members()
         assert_working(shop)
     note("growth", "upgrade", seconds=run.seconds)
-    version = postgres.inside(
-        postgres.primary(), postgres.MEMBER, "psql -Atc 'SHOW server_version'"
-    )
-    assert version.startswith("18.")
+    assert server_version().startswith("18.")
     assert shop.change_nothing(*UPGRADE).changed == 0
+
+
+def test_an_older_clone_cannot_return_to_the_old_major_version(shop, tmp_path):
+    clone = shop.clone(tmp_path / "colleague")
+    clone.git("reset", "--hard", "HEAD~")
+    for command in (UPGRADE, ("deploy", "--stack", "postgres")):
+        run = clone.run(*command)
+        assert run.code, run.output
+        assert "POSTGRES_VERSION: the data is of 18" in run.errors
+    assert server_version().startswith("18.")
+    assert_working(shop)
 
 
 def test_a_clone_brings_the_moved_database_back_on_one_new_server(shop, tmp_path):

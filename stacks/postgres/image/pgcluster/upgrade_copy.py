@@ -51,7 +51,8 @@ def check_version() -> None:
     if primary := _primary():
         with primary:
             running = primary.value(versions.OF_SERVER)
-    if os.environ.get("POSTGRES_VERSION", str(running)) != str(running):
+    # The stack leaves the variable out for 17, also when an older clone releases the running image.
+    if os.environ.get("POSTGRES_VERSION", "17") != str(running):
         raise ClusterError(
             f"postgres_env.POSTGRES_VERSION: the data is of {running}. Write that, or upgrade the "
             f"data: {versions.UPGRADE}"
