@@ -115,6 +115,10 @@ def test_a_repeated_upgrade_keeps_every_row_and_the_old_files(stack, newer):
     assert "already" in again.log.read_text()
 
 
+def test_the_running_image_with_an_older_clones_settings_is_rejected(stack, newer):
+    assert "POSTGRES_VERSION: the data is of 18" in failure(job(stack, newer, "check"))
+
+
 def test_the_old_image_serves_nothing(stack, image):
     assert "the data is of 18" in failure(job(stack, image, "check"))
     assert "VERSION to 18" in failure(job(stack, image, "check", POSTGRES_VERSION="18"))
