@@ -8,7 +8,7 @@ services:
     build:
       context: app
       args: &build
-        PYTHON_IMAGE: ${PYTHON_IMAGE:-docker.io/library/python:3.13-slim}
+        PYTHON_IMAGE: ${PYTHON_IMAGE:-docker.io/library/python:3.14-slim}
         VERSION: ${VERSION:-dev}
     environment:
       CONTEXT: DEV  # a fixed salt for the ids, so no secrets are needed

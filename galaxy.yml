@@ -19,7 +19,7 @@ tags:
   - linux
 dependencies:
   community.crypto: ">=3.0.0"
-  # Docker 29 needs 4.8.7, or 5.0.6 of the newer line. What requirements.txt has on Python 3.11 is said there.
+  # Docker 29 needs 4.8.7, or 5.0.6 of the newer line.
   community.docker: ">=4.8.7,!=5.0.0,!=5.0.1,!=5.0.2,!=5.0.3,!=5.0.4,!=5.0.5"
 # Galaxy and ansible-lint require this key. It has a reserved name until the project is published.
 repository: https://example.org/monsterstack/swarm

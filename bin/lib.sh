@@ -4,6 +4,8 @@
 # The root of the checkout, from this file's own place.
 PROJECT_DIR=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 CACHE_DIR=${MONSTERSTACK_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/monsterstack}
+PROJECT_PYTHON=$(<"$PROJECT_DIR/.python-version")
+NEWEST_PYTHON=3.15
 # A new user's PATH on Debian.
 SYSTEM_PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 export PROJECT_DIR CACHE_DIR SYSTEM_PATH
@@ -81,8 +83,8 @@ _apt_install() (
     { cat "$log" >&2 && exit 1; }
 )
 
-# find_python [VERSION]: prints the newest Python from 3.11 to 3.14 that can make virtual
-# environments, or exactly VERSION (such as 3.11); 1 when there is none.
+# find_python [VERSION]: prints a Python that can make virtual environments: that of .python-version,
+# else NEWEST_PYTHON, or exactly VERSION; 1 when there is none.
 # Looks in PATH and among pyenv's versions.
 find_python() {
   local wanted=${1:-} path version
@@ -93,16 +95,16 @@ find_python() {
       printf '%s\n' "$path"
       return 0
     fi
-  done < <(_python_candidates | sort -t. -k2,2nr -s)
+  done < <(_python_candidates)
   return 1
 }
 
-# _python_candidates: lines "3.NN PATH", unsorted. Only /usr/bin/python3 needs to be asked its version.
+# _python_candidates: lines "VERSION PATH", the preferred one first.
 _python_candidates() {
-  local minor path
-  for minor in 14 13 12 11; do
-    for path in "$HOME"/.pyenv/versions/3."$minor".*/bin/python3."$minor" "$(type -P "python3.$minor")"; do
-      [[ -n $path && -x $path ]] && printf '3.%s %s\n' "$minor" "$path"
+  local version path
+  for version in "$PROJECT_PYTHON" "$NEWEST_PYTHON"; do
+    for path in "$HOME"/.pyenv/versions/"$version".*/bin/python"$version" "$(type -P "python$version")"; do
+      [[ -n $path && -x $path ]] && printf '%s %s\n' "$version" "$path"
     done
   done
   return 0
@@ -110,20 +112,15 @@ _python_candidates() {
 
 # ensure_venv [NAME] [VERSION]: makes or reuses the virtual environment NAME and puts it first in
 # PATH. NAME is controller (the default: requirements.txt) or any NAME of a
-# tests/requirements-NAME.txt; VERSION is a Python version such as 3.11, else the newest found.
+# tests/requirements-NAME.txt; VERSION goes to find_python.
 # A new lock file or another Python makes a new environment. Safe for two callers at once.
 ensure_venv() {
   local name=${1:-controller} version=${2:-} lock python key venv
   lock=$PROJECT_DIR/tests/requirements-$name.txt
   [[ $name == controller ]] && lock=$PROJECT_DIR/requirements.txt
   [[ -r $lock ]] || die "there is no lock file $lock for the Python environment '$name'."
-  if ! python=$(find_python "$version"); then
-    if [[ -z $version ]] && command -v apt-get >/dev/null; then
-      ensure_packages python3 python3-venv
-    fi
-    python=$(find_python "$version") ||
-      die "no Python ${version:-3.11 or newer} with venv was found in PATH or in ~/.pyenv: install one."
-  fi
+  python=$(find_python "$version") ||
+    die "no Python ${version:-$PROJECT_PYTHON or $NEWEST_PYTHON} with venv was found in PATH or in ~/.pyenv: install one."
   key=$({ readlink -f "$python" && cat "$lock"; } | sha256sum | cut -c1-12)
   venv=$CACHE_DIR/venv/$name-$key
   # The stamp comes last, so a half-made environment is never used.

@@ -896,6 +896,10 @@ releases:
         - '``swarm_repair_endpoints`` is on by default, so a task that Swarm''s network
           has lost gets traffic again. The next run installs the timer. To do without
           it, set ``swarm_repair_endpoints: false``.'
+        - The controller needs Python 3.14 or newer and ansible-core 2.22, the releases
+          that get fixes longest. The nodes need nothing new. Install the command again
+          with ``pipx install --force``. In a project with a pipeline, renew ``requirements.txt``
+          and ``constraints.txt`` with ``init``, and set the pipeline's Python to 3.14.
         - '``tmpfs``, ``shm_size``, ``network_mode``, ``!reset`` and ``!override``
           work in plain stack files, so a port that a later file resets is closed.
           Remove those that your services must not get.'

@@ -1,5 +1,5 @@
 ---
-requires_ansible: ">=2.19.0"
+requires_ansible: ">=2.22.0"
 
 # For module_defaults: what is set for a group holds for each of its modules.
 action_groups:

@@ -148,14 +148,8 @@ def test_galaxy_brings_a_community_docker_for_docker_29(version: str, taken: boo
     assert meets_requirements(version, wanted) is taken
 
 
-def test_what_the_oldest_community_docker_does_wrong_changes_nothing() -> None:
-    """requirements.in: 4.8.5 calls each pulled image changed, with Docker 29.2 and newer."""
-    pulling = [str(path) for path in FILES if "docker_image_pull:" in text_of(path)]
-    assert [path for path in pulling if path.endswith(".yml")] == []
-
-
 def test_the_oldest_ansible_is_the_one_that_is_tested() -> None:
-    oldest = re.search(r"^ansible-core==(\d+\.\d+)\.\d+ ; python_full_version < ", lock(), re.M)
+    oldest = re.search(r"^ansible-core==(\d+\.\d+)\.\d+ ", lock(), re.M)
     assert oldest is not None
     assert load("meta/runtime.yml")["requires_ansible"] == f">={oldest[1]}.0"
 

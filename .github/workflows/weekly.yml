@@ -29,7 +29,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-python@v6
-        with: {python-version: "3.13"}
+        with: {python-version-file: .python-version}
       # The nodes share the runner's kernel, and cannot raise its limits.
       - name: Prepare the kernel
         run: |

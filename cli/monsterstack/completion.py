@@ -36,7 +36,7 @@ def complete_name(kind: str, ctx: click.Context, _param: click.Parameter, typed:
 def _names(variable: str, ctx: click.Context) -> list[str]:
     try:
         names = set(_project_names(variable, ctx.params, Project.find()))
-    except (OSError, click.ClickException):  # a message would garble the user's line
+    except OSError, click.ClickException:  # a message would garble the user's line
         return []
     return sorted(filter(NAME_PATTERN.fullmatch, names))
 

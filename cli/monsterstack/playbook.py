@@ -101,7 +101,7 @@ def project_settings(project: Project) -> dict[str, str]:
         "PWD": str(project.root),
         # Ansible starts only in a locale with UTF-8.
         "LC_ALL": "en_US.UTF-8" if sys.platform == "darwin" else "C.UTF-8",
-        # ansible-core 2.19 triggers this warning with an import, at every start.
+        # ansible-core 2.22 triggers this warning with an import, at every start.
         "PYTHONWARNINGS": os.environ.get("PYTHONWARNINGS", "ignore:DSA is deprecated"),
         "ANSIBLE_COLLECTIONS_PATH": project.collections_path(),
         "ANSIBLE_STDOUT_CALLBACK": project.setting("stdout_callback")

@@ -38,7 +38,7 @@ variables:
   RELEASE: "$[[ inputs.rollback ]]"
 
 default:
-  image: python:3.13
+  image: python:3.14
   cache:
     key: pip
     paths: [.cache/pip]

@@ -21,7 +21,7 @@ OWN = "monsterstack-lab"  # the first part of the names of images that the lab m
 INCOMPLETE = re.compile(r"does not provide (any|the specified) platform|content digest .*not found")
 # What the mirror serves under each name: the image that the stacks and roles take by default.
 UPSTREAM = {
-    "debian-python:3.13": "docker.io/library/python:3.13-slim",
+    "debian-python:3.13": "docker.io/library/python:3.14-slim",
     "debian-redis:8.0": "docker.io/library/redis:8.2",
     "debian-registry:2.8": "docker.io/library/registry:3",
     "traefik:3.7": "docker.io/library/traefik:v3.7",

@@ -3,7 +3,7 @@
 set -eu
 useradd --create-home --groups sudo --shell /bin/bash deploy
 echo "deploy:$1" | chpasswd
-cp -r /home/ops/.ssh /home/deploy/
+cp -R /home/ops/.ssh /home/deploy/
 chown -R deploy: /home/deploy/.ssh
 
 ufw allow 22,80,443/tcp

@@ -12,7 +12,7 @@ stack_definition:
     frontend: {context: app, repository: monsterstack/frontend}
     imagebackend: {context: imagebackend, repository: monsterstack/imagebackend}
   build_args:
-    PYTHON_IMAGE: docker.io/library/python:3.13-slim
+    PYTHON_IMAGE: docker.io/library/python:3.14-slim
 
   # Images that others build: pinned to a digest at the first deploy and whenever the name changes.
   images:

@@ -145,7 +145,7 @@ def shown() -> int:
 def is_shown() -> bool:
     try:
         return shown() > 0
-    except (OSError, AssertionError):  # Traefik is starting, or shows its own certificate
+    except OSError, AssertionError:  # Traefik is starting, or shows its own certificate
         return False
 
 

@@ -156,7 +156,7 @@ class Cluster:
         try:
             for node in self.nodes:
                 node.run(unused, 20)
-        except (AssertionError, subprocess.TimeoutExpired):
+        except AssertionError, subprocess.TimeoutExpired:
             for verb in ("wipe", "on"):
                 self.lab(verb, *(node.name for node in self.nodes))
         for node in self.nodes:
@@ -167,7 +167,7 @@ class Cluster:
         for node in self.managers:
             try:
                 return read_specs(node.run(SPECS))
-            except (AssertionError, subprocess.TimeoutExpired):
+            except AssertionError, subprocess.TimeoutExpired:
                 continue  # off, locked, without a quorum, or in no swarm
         return {}
 
@@ -474,7 +474,7 @@ async def open_ports(address: str, ports: Iterable[int], seconds: float) -> set[
                 _reader, writer = await asyncio.wait_for(
                     asyncio.open_connection(address, port), timeout=seconds
                 )
-            except (OSError, TimeoutError):
+            except OSError, TimeoutError:
                 return None
             writer.close()
             return port

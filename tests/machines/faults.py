@@ -46,7 +46,9 @@ class Fault:
 def sequence(seed, count):
     chance, faults = random.Random(seed), []
     while len(faults) < count:
-        faults += map(Fault, *(chance.sample(one, len(one)) for one in (KINDS, TARGETS, EARLY)))
+        faults += map(
+            Fault, *(chance.sample(one, len(one)) for one in (KINDS, TARGETS, EARLY)), strict=False
+        )
     return faults[:count]
 
 

@@ -6,7 +6,7 @@ import queue
 import threading
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 
 import click
 
@@ -24,7 +24,6 @@ from .terminal import note, printable, spawn
 HEAD_START_SECONDS = 2.0
 
 Api = dict[str, Any]
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -90,7 +89,7 @@ class Cluster:
         self.select(services, service)
 
 
-def first_result(
+def first_result[T](
     hosts: Sequence[Host],
     search: Callable[[Session], T | None],
     head_start: float = HEAD_START_SECONDS,

@@ -8,14 +8,13 @@ import threading
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from .ssh import Host, NodeError, Session
 from .terminal import exit_on_closed_pipe, note, printable, show
 
 WATCH_SECONDS = 2
 CLEAR_SCREEN = "\x1b[H\x1b[J"
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -26,7 +25,7 @@ class View:
     lines: list[str]
 
 
-class Poll(Generic[T]):
+class Poll[T]:
     """Reads from all nodes at once, and keeps the sessions for the next round."""
 
     def __init__(self, hosts: Sequence[Host], read: Callable[[Session], T]) -> None:

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from tests.machines.cluster import PROJECT, Run, assert_as_meant, cluster, environment, run_here
+from tests.machines.cluster import cluster
 from tests.machines.monsterstack import SERVICES
 from tests.machines.rollouts import images
 
@@ -65,20 +65,6 @@ def test_redis_is_backed_up_while_it_runs(single, tmp_path):
     assert "cmdstat_config|set:calls=2," in redis("info commandstats")
     assert redis("config get auto-aof-rewrite-percentage").split()[1] == "100"
     assert cluster().stack_tasks("monsterstack") == tasks
-
-
-@sampled
-def test_the_oldest_ansible_changes_nothing_either():
-    script = 'source bin/lib.sh; ensure_venv controller 3.11; ansible --version; exec "$@"'
-    playbook = ["ansible-playbook", "-i", str(cluster().inventory), "site.yml"]
-    before = cluster().specs()
-    done = run_here(["bash", "-c", script, "-", *playbook], PROJECT, environment(), timeout=600)
-    if "no Python 3.11" in done.stdout:
-        pytest.skip("this machine has no Python 3.11, which the oldest ansible-core needs.")
-    assert "ansible [core 2.19" in done.stdout
-    run = Run(done.returncode, done.stdout)
-    assert (run.code, run.changed) == (0, 0), run.output
-    assert_as_meant(playbook, run, before, cluster().specs())
 
 
 @sampled

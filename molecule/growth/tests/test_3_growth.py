@@ -184,7 +184,8 @@ def test_an_older_clone_cannot_return_to_the_old_major_version(shop, tmp_path):
     clone = shop.clone(tmp_path / "colleague")
     clone.git("reset", "--hard", "HEAD~")
     for command in (UPGRADE, ("deploy", "--stack", "postgres")):
-        run = clone.run(*command)
+        assert "[stale-clone]" in clone.run(*command).errors
+        run = clone.run(*command, "--skip-checks", "stale-clone")
         assert run.code, run.output
         assert "POSTGRES_VERSION: the data is of 18" in run.errors
     assert server_version().startswith("18.")

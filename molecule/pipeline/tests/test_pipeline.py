@@ -215,7 +215,7 @@ def test_init_and_one_command_give_a_stack_behind_https(project):
     project.edit("inventory/group_vars/all/cluster.yml", "user: root", "user: ops")
     mirror = f"{lab.gateway}:{lab.mirror_port}"
     python = f"{mirror}/debian-python:3.13"
-    project.edit("compose.yml", "docker.io/library/python:3.13-slim", python)
+    project.edit("compose.yml", "docker.io/library/python:3.14-slim", python)
     hook = "{{ lookup('env', 'HOOK') }}"
     settings = {
         "ansible_ssh_private_key_file": str(project.key),

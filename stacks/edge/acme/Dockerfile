@@ -1,4 +1,4 @@
-ARG PYTHON_IMAGE=docker.io/library/python:3.13-slim
+ARG PYTHON_IMAGE=docker.io/library/python:3.14-slim
 
 FROM ${PYTHON_IMAGE}
 COPY requirements.txt /srv/

@@ -44,7 +44,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-python@v6
-        with: {python-version: "3.13", cache: pip}
+        with: {python-version: "3.14", cache: pip}
       - run: ci/install
       - name: Lint
         run: ci/lint
@@ -65,7 +65,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-python@v6
-        with: {python-version: "3.13", cache: pip}
+        with: {python-version: "3.14", cache: pip}
       - run: ci/install
       # A manager builds the images. It pushes to GHCR with this job's token, which it does not keep.
       - name: Build and push
@@ -99,7 +99,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-python@v6
-        with: {python-version: "3.13", cache: pip}
+        with: {python-version: "3.14", cache: pip}
       - run: ci/install
       - name: Roll back
         run: ci/playbook rollback -e "release=${RELEASE:-previous}" -e pipeline_number="$GITHUB_RUN_NUMBER" -e lock_wait=900
@@ -122,7 +122,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-python@v6
-        with: {python-version: "3.13"}
+        with: {python-version: "3.14"}
       - name: Check out the approved commit
         run: ci/previews checkout
         env:
@@ -167,7 +167,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {ref: main, persist-credentials: false}
       - uses: actions/setup-python@v6
-        with: {python-version: "3.13", cache: pip}
+        with: {python-version: "3.14", cache: pip}
       - run: ci/install
       - name: Remove the previews
         run: ci/previews prune
@@ -189,7 +189,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-python@v6
-        with: {python-version: "3.13", cache: pip}
+        with: {python-version: "3.14", cache: pip}
       - run: ci/install
       - name: Check the cluster
         run: ci/doctor
