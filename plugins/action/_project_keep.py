@@ -207,6 +207,7 @@ class ActionModule(ControllerAction):
         builds = self._builds(plan)
         # The running images lack the other dropped folders already.
         passed = [*skipped, *([] if builds else [CERTAIN])]
+        checks: dict[str, Any] = {SKIP_CHECKS: ",".join(passed)} if passed else {}
         return further_run.run(
             "rolling_update",
             partial(printing.say, self._display, quoted=True),
@@ -216,7 +217,8 @@ class ActionModule(ControllerAction):
             build=str(builds).lower(),
             pull="false",
             probe="false",
-            **({SKIP_CHECKS: ",".join(passed)} if passed else {}) | inputs,
+            **checks,
+            **inputs,
         )
 
     def _verified(self, plan: Plan, sources: Sequence[Source]) -> dict[str, Any]:

@@ -33,4 +33,5 @@ def summary(
         else:
             # A definition.yml may take it from a vault instead.
             passwords[name] = file if os.path.exists(file) else f"the stack's secret {name}"
-    return release_summary(result, stack, *others, **named | {"passwords": passwords})
+    named["passwords"] = passwords
+    return release_summary(result, stack, *others, **named)
