@@ -900,6 +900,8 @@ releases:
           that get fixes longest. The nodes need nothing new. Install the command again
           with ``pipx install --force``. In a project with a pipeline, renew ``requirements.txt``
           and ``constraints.txt`` with ``init``, and set the pipeline's Python to 3.14.
+          That Ansible masks each value of a vault in all output, so move ordinary settings
+          out of your own vault files.
         - '``tmpfs``, ``shm_size``, ``network_mode``, ``!reset`` and ``!override``
           work in plain stack files, so a port that a later file resets is closed.
           Remove those that your services must not get.'

@@ -35,9 +35,10 @@ options:
     elements: str
     default: []
   loaders:
-    description: By service, the part of its C(ContainerSpec) that a load needs.
-    type: dict
-    default: {}
+    description:
+      - By service, the part of its C(ContainerSpec) that a load needs, as JSON.
+      - Of a dictionary, Ansible would mask each value in all later output, such as C(volume).
+    type: str
   logins:
     description: The C(username) and C(password) of each registry's C(address).
     type: list
@@ -203,7 +204,7 @@ def run(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
     if state == "cleaned":
         return {"changed": removed}
     for service, name in dumps:
-        describe(engine, service, params["loaders"][service], name, params["logins"])
+        describe(engine, service, json.loads(params["loaders"])[service], name, params["logins"])
     return {"changed": bool(dumps)}
 
 
@@ -214,12 +215,12 @@ def main() -> None:
             "state": {"type": "str", "choices": states, "required": True},
             "volumes": {"type": "list", "elements": "dict", "default": []},
             "stacks": {"type": "list", "elements": "str", "default": []},
-            "loaders": {"type": "dict", "default": {}, "no_log": True},
+            "loaders": {"type": "str", "no_log": True},
             "logins": LOGINS_OPTION,
             "since": {"type": "float"},
             **ENGINE_OPTIONS,
         },
-        required_if=[("state", "discarded", ["since"])],
+        required_if=[("state", "described", ["loaders"]), ("state", "discarded", ["since"])],
     )
     try:
         # A pull may stall, and deleting a volume takes as long as its files need.

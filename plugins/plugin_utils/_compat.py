@@ -64,6 +64,18 @@ def is_rescued(task: Any) -> bool:
     return False
 
 
+def unmasked_result(result: Any) -> Mapping[str, Any]:
+    """Return a callback's `result.result` with Ansible's secrets in it, still censored by no_log.
+
+    Ansible masks every value of a vault in keys and numbers too, so a `1` there hides release 1.
+    """
+    unified = result._CallbackTaskResult__utr
+    found: Mapping[str, Any] = unified.as_result_dict(
+        for_callback=True, censor_callback_result=result.task.no_log or unified.no_log
+    )
+    return found
+
+
 def role_call_variables(task: Any) -> Mapping[str, Any]:
     """Return the `vars` of the include, import or `roles` entry that loaded a task's role."""
     call = task

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants
+from ansible.module_utils.secrets import mask_secrets
 from ansible.plugins.action import ActionBase
 from ansible.plugins.action.normal import ActionModule as Normal
 
@@ -161,7 +162,8 @@ def told(
     noted = {name: value for name, value in result.items() if name != "exception"}
     if result.get("findings"):
         return refuse(action, result["findings"], **noted)
-    task, reason = action._task, as_lines(result.get("msg") or "")
+    # A secret of several lines is recognised only before the message is split.
+    task, reason = action._task, as_lines(mask_secrets(str(result.get("msg") or "")))
     # Nobody may read what is censored. Only Ansible knows which try is the last one. A `rescue`
     # says the reason itself. A module that broke has more to show than its message.
     if (

@@ -15,6 +15,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible.module_utils.secrets import mask_secrets
 from ansible.plugins.callback import CallbackBase
 
 from ...module_utils.model.text import as_lines
@@ -87,9 +88,10 @@ class CallbackModule(CallbackBase):
         unfinished = self._open_releases.take_lines()
         printing.print_lines(self._display, unfinished)
         self._failed += unfinished
-        self._result.details = printing.take_lines(printing.DETAILS)
+        self._result.details = [*map(mask_secrets, printing.take_lines(printing.DETAILS))]
+        errors = [*map(mask_secrets, self._failed)]
         document = self._result.document(
-            time.time() - self._began, bool(stats.changed), self._failed, self._unreachable
+            time.time() - self._began, bool(stats.changed), errors, self._unreachable
         )
         try:
             ignored_folders.ensure_parent(self._file)
@@ -104,7 +106,7 @@ class CallbackModule(CallbackBase):
                 self._display.warning(warning)
 
     def _collect(self, result: Any) -> None:
-        action, answer = str(result.task.action), result.result
+        action, answer = str(result.task.action), _compat.unmasked_result(result)
         if action.startswith(OURS) and isinstance(answer, Mapping):
             name = action.removeprefix(OURS)
             self._result.take(name, result.host.get_name(), result.task.args, answer)

@@ -44,7 +44,7 @@
       monsterstack.swarm._recovery_data:
         state: described
         volumes: "{{ stack_filled.dumps }}"
-        loaders: "{{ __stack_mounts.loaders }}"
+        loaders: "{{ __stack_mounts.loaders | to_json }}"
         logins: "{{ stack_fill.logins | default([]) }}"
       loop: "{{ stack_filled.hosts | list if stack_filled.dumps else [] }}"
       loop_control: *each_host

@@ -375,7 +375,7 @@ def test_a_salt_that_the_controller_lacks_is_kept_and_not_regenerated(
 
 
 def test_a_different_salt_gets_a_warning_and_is_not_deployed(controller: Controller) -> None:
-    controller.put(id_salt="another")
+    controller.put(id_salt="a-second-salt")
     done = controller.run()
     assert done.returncode == 0, done.stdout
     assert "[WARNING]: id_salt: what is here gives another name" in words_of(done)

@@ -68,6 +68,8 @@ def test_a_secret_is_private_from_the_start_and_in_no_output(call):
     Path("a/key.partial").write_bytes(b"interrupted")
     is_private = ["sh", "-c", "test $(stat -c %a %s) = 600"]
     result = call(secrets={"a/key": "sesame\n"}, validate=is_private, backup=True)
+    # The controller takes this key out of the result, and masks its values from then on.
+    assert result.pop("_ansible_new_secrets") == ["sesame"]
     assert "sesame" not in str(result)
     assert result.get("diff") == [], result
     backup = result["backups"]["a/key"]

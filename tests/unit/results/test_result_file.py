@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 from tests.unit.stand_ins import OURS, Stage
 
@@ -55,3 +56,41 @@ def test_a_run_writes_its_errors_and_releases_to_result_json(tmp_path: Path) -> 
     (release,) = result["releases"]
     assert (release["stack"], release["number"], release["verdict"]) == ("shop", 7, "converged")
     assert "secret" not in text
+
+
+QUOTING = """
+from ansible.module_utils.basic import AnsibleModule
+
+module = AnsibleModule(argument_spec={"key": {"type": "str", "no_log": True}})
+module.fail_json(msg=f"cannot use {module.params['key']}")
+"""
+SPEAKING = f"""
+from ansible_collections.{OURS}.plugins.plugin_utils.output.printing import Speaking as ActionModule
+"""
+
+
+def test_a_vault_with_short_values_leaves_the_release_in_result_json(tmp_path):
+    stage = Stage(tmp_path / "stage", {f"{OURS}._release_finish": [({}, {"outcome": OUTCOME})]})
+    vault = VaultLib([("default", VaultSecret(b"open-sesame"))])
+    (tmp_path / "vault.yml").write_bytes(vault.encrypt("{workers: 7, user: shop, other: stack}"))
+    (tmp_path / "password").write_text("open-sesame")
+    play = {"hosts": "m1", "gather_facts": False, "tasks": [task("_release_finish")]}
+    options = ("-e", f"@{tmp_path}/vault.yml", f"--vault-password-file={tmp_path}/password")
+    done = stage.play([play], *options, hosts={"m1": {}})
+    assert done.code == 0, done.output
+    (release,) = json.loads((stage.folder / "artifacts/staged/result.json").read_text())["releases"]
+    assert (release["stack"], release["number"]) == ("shop", 7)
+
+
+@pytest.mark.parametrize("key", ["hunter2-one", "hunter2-one\nhunter2-two"])
+def test_a_secret_in_a_modules_error_reaches_neither_the_output_nor_the_files(tmp_path, key):
+    stage = Stage(tmp_path / "stage", {}, {"quoting": QUOTING})
+    (stage.swarm / "plugins/action/quoting.py").write_text(SPEAKING)
+    play = {"hosts": "m1", "gather_facts": False, "tasks": [task("quoting", key=key)]}
+    done = stage.play([play], hosts={"m1": {}})
+    files = stage.folder / "artifacts/staged"
+    result = json.loads((files / "result.json").read_text())
+    assert result["errors"] == ["m1: cannot use $REDACTED$"]
+    assert "hunter2" not in (files / "junit.xml").read_text()
+    assert "cannot use $REDACTED$" in done.output
+    assert "cannot use hunter2" not in done.output

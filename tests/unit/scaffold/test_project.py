@@ -87,7 +87,7 @@ def test_init_and_export_credentials_give_a_project_that_ci_can_run(tmp_path):
     with (home / "compose.yml").open("a") as compose:
         compose.write("    secrets: [session_key]\nsecrets: {session_key: {external: true}}\n")
     (home / "credentials").mkdir(exist_ok=True)
-    values = {"secret_key": "0123", "my-caf.session_key": "a{{ b }}", "edge.peers": "c"}
+    values = {"secret_key": "0123", "my-caf.session_key": "a{{ b }}", "edge.peers": "c4"}
     for name, value in values.items():
         (home / "credentials" / name).write_text(f"{value}\n")
     vault = home / "inventory/group_vars/all/00-credentials.yml"
