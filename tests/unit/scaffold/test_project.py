@@ -4,6 +4,7 @@ import json
 import os
 import re
 import subprocess
+import sys
 import tarfile
 from importlib import metadata
 
@@ -105,11 +106,14 @@ def test_init_and_export_credentials_give_a_project_that_ci_can_run(tmp_path):
     runner = {"SSH_PRIVATE_KEY": "unused", "VAULT_PASSWORD": password, "PREVIEW": "my-caf-mr-1"}
     assert "WARNING" not in run(home, "ci/playbook", "lint", "-e", "offline=true", **runner)
     assert json.loads((home / "artifacts/lint/result.json").read_text())["succeeded"]
-    show = "msg={{ [secret_key, my_caf_secrets, edge_secrets, preview_passwords] | to_json }}"
+    # Ansible masks a vault's values in its output, so they go to a file.
+    names = "[secret_key, my_caf_secrets, edge_secrets, preview_passwords]"
+    copy = json.dumps({"content": f"{{{{ {names} | to_json }}}}", "dest": str(tmp_path / "shown")})
+    local = ("-e", "ansible_connection=local", "-e", f"ansible_python_interpreter={sys.executable}")
     runner["ANSIBLE_VAULT_PASSWORD_FILE"] = str(tmp_path / "password")
-    shown = run(home, "ansible", "m1", "-m", "debug", "-a", show, **runner)
-    *exported, preview = json.loads(yaml.safe_load(shown.partition("=>")[2])["msg"])
-    assert exported == ["0123", {"session_key": "a{{ b }}"}, {"peers": "c"}]
+    run(home, "ansible", "m1", *local, "-m", "copy", "-a", copy, **runner)
+    *exported, preview = json.loads((tmp_path / "shown").read_text())
+    assert exported == ["0123", {"session_key": "a{{ b }}"}, {"peers": "c4"}]
     assert re.fullmatch("[0-9a-f]{64}", preview["session_key"])
 
 
