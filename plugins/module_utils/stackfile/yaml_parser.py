@@ -19,7 +19,6 @@ from typing import Any
 # Bytes of a file; levels of nesting; values and characters that aliases may add to a file.
 MAX_BYTES = 2 * 2**20
 MAX_DEPTH = 64
-TOO_DEEP = f"it is nested more than {MAX_DEPTH} levels deep"
 MAX_ALIASED_VALUES = 200_000
 MAX_ALIASED_CHARACTERS = 16 * 2**20
 
@@ -161,8 +160,6 @@ def _pasted(text: str, failed: int) -> str:
 
 
 def _worded(problem: str) -> str:
-    if "nesting depth" in problem:  # libyaml's scanner reads ahead, and reaches its own limit first
-        return TOO_DEEP
     if "\\t" in problem or " tab " in problem:
         return "there is a tab where YAML needs spaces"
     if "cannot start any token" in problem:  # libyaml does not say which character
@@ -231,7 +228,7 @@ class _Composer:
 
 def _check_depth(depth: int, line: int) -> None:
     if depth > MAX_DEPTH:
-        raise YamlError(f"line {line}: {TOO_DEEP}")
+        raise YamlError(f"line {line}: it is nested more than {MAX_DEPTH} levels deep")
 
 
 def _mapping(nodes: list[Node]) -> dict[str, Node]:

@@ -95,7 +95,7 @@ def doubling(first, step):
 
 
 BEYOND = {
-    "brackets": ("[" * 10**6, "nested"),
+    "brackets": ("[" * 10**6, "nesting depth"),  # libyaml reaches its own limit first
     "dashes": ("- " * 10**6, "nested"),
     "nesting through aliases": (doubling("a", "[@]"), "nested"),
     "lists": (doubling("a", "[@, @, @]"), "values"),
