@@ -11,10 +11,11 @@ import copy
 import gc
 import inspect
 import os
-from collections.abc import Mapping
+from collections.abc import Mapping, Set
 from typing import Any
 
 from ansible import context
+from ansible.module_utils._internal._secrets import _secret_masker
 from ansible.parsing.dataloader import DataLoader
 from ansible.playbook.role_include import IncludeRole
 from ansible.plugins.action import ActionBase
@@ -74,6 +75,16 @@ def unmasked_result(result: Any) -> Mapping[str, Any]:
         for_callback=True, censor_callback_result=result.task.no_log or unified.no_log
     )
     return found
+
+
+def unmask(values: Set[str]) -> None:
+    """Stop masking these values in this process and its later forks, also if a vault is reread."""
+    with _secret_masker._lock:
+        if _secret_masker._forms & values:
+            _secret_masker._forms -= values
+            _secret_masker._matcher = type(_secret_masker._matcher)()
+            for form in _secret_masker._forms:
+                _secret_masker._matcher.add(form)
 
 
 def role_call_variables(task: Any) -> Mapping[str, Any]:

@@ -94,3 +94,29 @@ def test_a_secret_in_a_modules_error_reaches_neither_the_output_nor_the_files(tm
     assert "hunter2" not in (files / "junit.xml").read_text()
     assert "cannot use $REDACTED$" in done.output
     assert "cannot use hunter2" not in done.output
+
+
+def test_the_collections_vault_files_mask_their_secrets_but_not_their_settings(tmp_path):
+    content = {
+        "shop_env_notes": {"separate": {".env": ["STRIPE_KEY"]}, "removed": ["DEBUG"]},
+        "registry_user": "deploy",
+        "registry_port": 5000,
+        "registry_password": "hunter2",
+        "registries": [{"address": "hub.example.com", "username": "twin", "password": "twin"}],
+        "docker_engine_proxy": "http://me:pw@proxy",
+        "vault_own": "mine",
+    }
+    public, secret = "STRIPE_KEY DEBUG deploy 5000 hub.example.com", "hunter2 twin mine"
+    stage = Stage(tmp_path / "stage", {})
+    file = stage.inventory.parent / "group_vars/all/00-cluster.yml"
+    file.parent.mkdir(parents=True)
+    vault = VaultLib([("default", VaultSecret(b"open-sesame"))])
+    file.write_bytes(vault.encrypt(json.dumps(content)))
+    (tmp_path / "password").write_text("open-sesame")
+    said = task("say", refuse=True, lines=f"{public} {secret} http://me:pw@proxy")
+    play = {"hosts": "m1", "gather_facts": False, "tasks": [said]}
+    done = stage.play([play], f"--vault-password-file={tmp_path}/password", hosts={"m1": {}})
+    expected = public + " $REDACTED$" * 4
+    assert expected in done.output.splitlines()
+    result = json.loads((stage.folder / "artifacts/staged/result.json").read_text())
+    assert result["errors"] == [expected]
