@@ -78,7 +78,10 @@ def unmasked_result(result: Any) -> Mapping[str, Any]:
 
 
 def unmask(values: Set[str]) -> None:
-    """Stop masking these values in this process and its later forks, also if a vault is reread."""
+    """Make Ansible print these values instead of $REDACTED$ for the rest of the run.
+
+    They stay in its list of known secrets, so reading a vault file again does not mask them anew.
+    """
     with _secret_masker._lock:
         if _secret_masker._forms & values:
             _secret_masker._forms -= values

@@ -19,6 +19,7 @@ from ..dialect.files import Files, Interpolation, read_pairs
 from ..dialect.includes import Project
 from ..dialect.service import Draft
 from ..model.findings import Finding, Level, error
+from ..model.secret_names import SECRET_NAME
 from ..stackfile import compose, dotenv, go_templates, yaml_parser
 from ..stackfile.compose_values import ComposeError
 from ..stackfile.dialect import ADVICE
@@ -26,8 +27,6 @@ from ..stackfile.schema import as_mapping, pairs
 
 NUMBER, QUOTES, MEANING = "env-number", "env-quotes", "compose-meaning"
 Environments = Mapping[str, Mapping[str, Any]]  # by service
-# A message shows no value of a variable with such a name.
-_SECRET = re.compile(r"(?i)PASS|PW|SECRET|KEY|TOKEN|SALT|PEPPER|PIN|AUTH|CREDENTIAL|PRIVATE|SEED")
 _QUOTED = re.compile(r"(['\"]).*\1")
 _CHOOSE = f"run `monsterstack env set` with its name, and type the value that is meant. {ADVICE}"
 
@@ -103,7 +102,7 @@ def _is_same_number(running: str, read: str) -> bool:
 
 
 def _two_readings(service: str, name: str, typed: str, running: str) -> Finding:
-    if _SECRET.search(name):
+    if SECRET_NAME.search(name):
         problem = "it runs with the value that YAML made of its text, and would now get the text"
         keep = f"the running value in quotes (`printenv {name}` in the container shows it)"
         change = "put its text in quotes"

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the ordinary words in the vault files that the collection writes.
+"""Find the inventory's values that are no secrets, although a vault file may hold them.
 
-Ansible masks each value of a vault file wherever it appears. 00-env-NAME.yml also has the names of
-variables, and 00-cluster.yml has the cluster's settings, such as a port or a user.
+Ansible prints $REDACTED$ for each value of a vault file, wherever it appears. But 00-env-NAME.yml
+also lists the names of variables, and 00-cluster.yml has settings such as a port or a user.
 """
 
 from __future__ import annotations
@@ -11,18 +11,17 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
+from ...module_utils.model.secret_names import SECRET_NAME
+from ..runtime.vocabulary import CLUSTER_INPUTS
+
 NOTES = "_env_notes"
-SETTINGS = (
-    *("docker_engine_", "registry_", "shared_storage_", "swarm_", "virtual_address"),
-    *("edge_env", "images_mode", "registries"),
-)
-SECRET_NAME = re.compile("key|pass|secret|token|credential|auth", re.IGNORECASE)
-# A URL or a mount's options may have a password inside.
+SETTINGS = (*CLUSTER_INPUTS, "edge_env", "images_mode", "registries", "virtual_address")
+# A value such as `user:password@host` or `password=...` is a secret under any name.
 HAS_LOGIN = re.compile("[@=]")
 
 
 def find(variables: Mapping[str, object]) -> set[str]:
-    """Return the values that need no mask. `variables` are a host's, unevaluated."""
+    """Return the values that may be printed, from a host's variables before templating."""
     public: set[str] = set()
     secret: set[str] = set()
     for name, value in variables.items():

@@ -23,6 +23,8 @@ COLLECTION = Path(__file__).resolve().parents[3]
 WORDS = COLLECTION / "playbooks/vars/words.yml"
 # Only playbooks set these roles' inputs, so such a name in an inventory is not meant for them.
 OPERATIONS = ("archive", "guard", "node_turn", "preflight", "recover_quorum", "release")
+# The prefixes of the inputs that describe the cluster, which all its projects share.
+CLUSTER_INPUTS = ("docker_engine_", "registry_", "shared_storage_", "swarm_", "virtual_address_")
 # Inputs of the other roles by which playbooks say what is worked on, and what may be destroyed.
 TARGETS = (
     "stack_alone",

@@ -17,9 +17,9 @@ from typing import Any
 from ...module_utils.credential import export
 from ...module_utils.credential import plan as credentials
 from ...module_utils.stackfile.routes import EDGE
+from ..runtime.vocabulary import CLUSTER_INPUTS
 
 GROUPS = ("managers", "workers", EDGE)
-ROLES = ("docker_engine_", "registry_", "shared_storage_", "swarm_", "virtual_address_")
 ADDRESS = ("ansible_host", "ansible_port")
 KEY_FILES = ("ansible_ssh_private_key_file", "ansible_private_key_file")
 # These go into the plain hosts.yml, where a colleague can read and override them.
@@ -48,7 +48,7 @@ class Access:
 
 def shared_names(inputs: Collection[str]) -> list[str]:
     """Return the variables that describe the cluster. `inputs` are those of all roles."""
-    of_roles = sorted(name for name in inputs if name.startswith(ROLES))
+    of_roles = sorted(name for name in inputs if name.startswith(CLUSTER_INPUTS))
     return [name for name in dict.fromkeys([*PLAIN, *SETTINGS, *of_roles]) if name not in WITHHELD]
 
 
