@@ -22,5 +22,6 @@
         port: "{{ http_port if 'http_port' in __typed else omit }}"
         expose: "{{ expose if 'expose' in __typed else omit }}"
         compose_file: "{{ compose_file if 'compose_file' in __typed else omit }}"
+        public: "{{ public if 'public' in __typed else omit }}"
       vars:
         __typed: "{{ hostvars.localhost.preflight_command_line.typed }}"

@@ -15,4 +15,5 @@
     - name: Write its entry and its values
       monsterstack.swarm._project_staging:
         name: "{{ new_stack | default(omit) }}"
+        public: "{{ public if 'public' in hostvars.localhost.preflight_command_line.typed else omit }}"
         domain: "{{ new_domain | default(omit) }}"

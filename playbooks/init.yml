@@ -23,4 +23,5 @@
         port: "{{ http_port if 'http_port' in preflight_command_line.typed else omit }}"
         expose: "{{ expose if 'expose' in preflight_command_line.typed else omit }}"
         compose_file: "{{ compose_file if 'compose_file' in preflight_command_line.typed else omit }}"
+        public: "{{ public if 'public' in preflight_command_line.typed else omit }}"
         pipeline: "{{ pipeline if 'pipeline' in preflight_command_line.typed else omit }}"

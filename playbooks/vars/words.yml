@@ -990,6 +990,12 @@ words:
     scoped: true
     help: the Compose files; by default those for production, or else those that Docker Compose reads
     playbooks: [add.yml, init.yml]
+  public:
+    kind: bool
+    default: false
+    scoped: true
+    help: opens the site to everybody from its first release
+    playbooks: [add.yml, add_staging.yml, init.yml]
   pipeline:
     kind: bool
     default: false

@@ -23,6 +23,7 @@ SPEC: dict[str, Any] = {
     **{name: {"type": "str"} for name in ("stack", "domain", "service")},
     **{name: {"type": "list", "elements": "str"} for name in ("compose_file", "expose")},
     "port": {"type": "int"},
+    "public": {"type": "bool", "default": False},
 }
 
 
@@ -44,7 +45,7 @@ class ActionModule(_project_files.ActionModule):
         source = Path(args["path"]).resolve()
         if not source.is_dir():
             raise ValueError(f"dir: {source} is not a directory. Name that of the Compose file.")
-        names = ("domain", "service", "port", "compose_file", "expose")
+        names = ("domain", "service", "port", "compose_file", "expose", "public")
         options = Options(**{name: args[name] for name in names if args[name]})
         stack = project.stack_name(source, args["stack"])
         if home.holds(source):

@@ -29,7 +29,7 @@ SPEC: dict[str, Any] = {
     **{name: {"type": "str"} for name in ("collection_url", "domain", "email", "service")},
     **{name: {"type": "list", "elements": "str"} for name in ("host", "compose_file", "expose")},
     "port": {"type": "int"},
-    "pipeline": {"type": "bool", "default": False},
+    **{name: {"type": "bool", "default": False} for name in ("pipeline", "public")},
 }
 READY = "Next, in {}, run: {}"
 READ_FIRST = "Read the warnings above first: a site can start and still be wrong or unsafe."

@@ -24,7 +24,10 @@ from ..plugin_utils.stackfile.selection import listed_stacks
 from ..plugin_utils.staging_env import plan as staging
 from . import _project_add
 
-SPEC: dict[str, Any] = {name: {"type": "str", "default": ""} for name in ("name", "domain")}
+SPEC: dict[str, Any] = {
+    **{name: {"type": "str", "default": ""} for name in ("name", "domain")},
+    "public": {"type": "bool", "default": False},
+}
 
 
 class ActionModule(_project_add.ActionModule):
@@ -51,5 +54,5 @@ class ActionModule(_project_add.ActionModule):
         name = args["name"] or f"{origin}-staging"
         key = derivation_key(templar, production.stored)
         return home.root, staging.plan(
-            home, production, name, args["domain"], listed.get(name), key
+            home, production, name, args["domain"], listed.get(name), key, args["public"]
         )

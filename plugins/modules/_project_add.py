@@ -39,6 +39,10 @@ options:
     description: The Compose files. By default they are those for production, if there are any.
     type: list
     elements: str
+  public:
+    description: Whether the site is open from its first release.
+    type: bool
+    default: false
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

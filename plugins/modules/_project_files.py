@@ -55,6 +55,10 @@ options:
     description: Whether a project around a Compose file gets the CI/CD pipeline.
     type: bool
     default: false
+  public:
+    description: Whether the site is open from its first release.
+    type: bool
+    default: false
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

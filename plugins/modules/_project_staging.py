@@ -23,6 +23,10 @@ options:
     description: The host name of its first route.
     type: str
     default: ""
+  public:
+    description: Whether the site is open from its first release.
+    type: bool
+    default: false
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"

@@ -13,13 +13,14 @@ import json
 import re
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
 # Followed by a router's name. With the value "false", the router gets no requests.
 # A number is the status that its clients are meant to get.
 CHECK = "monsterstack.swarm.check."
 RELAYED = "monsterstack.swarm.relayed"  # on a service behind a relay: its original labels, as JSON
+PRIVATE = "monsterstack.swarm.private"  # on a service of a private site: the key of its link
 ANY_NAME = "route-check"  # stands for the * of a wildcard host
 
 _GUARDS = ("ipallowlist.", "ipwhitelist.", "basicauth.", "digestauth.")
@@ -45,6 +46,11 @@ class Route:
     is_checked: bool = True
     is_guarded: bool = False  # it has an allow list or users
     expected: int = 0  # the status that is right for it
+    cookie: str = field(default="", repr=False)  # NAME=VALUE, which a private site lets in
+
+    @property
+    def is_private(self) -> bool:
+        return bool(self.cookie)
 
     @property
     def url(self) -> str:
@@ -53,6 +59,11 @@ class Route:
     @property
     def is_grpc(self) -> bool:
         return self.backend.startswith("h2c:")
+
+
+def private_cookie(stack: str, key: str) -> str:
+    """Return the cookie of a private site. Two stacks may share a host, so it names the stack."""
+    return f"monsterstack-private-{stack}={key}"
 
 
 def in_url(host: str) -> str:
@@ -104,6 +115,7 @@ def routes_of(stack: str, service: str, given: Mapping[str, str]) -> list[Route]
                 is_checked=is_checked,
                 is_guarded=any(key.startswith(_GUARDS) for options in used for key in options),
                 expected=int(check) if check.isdecimal() else 0,
+                cookie=private_cookie(stack, labels[PRIVATE]) if PRIVATE in labels else "",
             )
     return list(routes.values())
 

@@ -24,7 +24,7 @@ from ..stackfile.routes import EDGE
 from .words import NAME_PATTERN
 
 LIST = "stacks"
-KEYS = ("name", "from", "env", "domain", "shared", "lint")
+KEYS = ("name", "from", "env", "domain", "shared", "lint", "private")
 # The extra variables that apply to a single stack.
 OF_ONE = ("tag", "services")
 
@@ -34,7 +34,8 @@ class Listed:
     """An entry of `stacks`. `folder` names the folder with its files, and differs from `name` only
     for a further instance of another stack. `env` has the stack file's variables, and `domain`
     replaces the host of its first route. `shared` names what an instance may have in common with
-    its stack, and `errors` are the lint rules that only this entry raises to errors."""
+    its stack, and `errors` are the lint rules that only this entry raises to errors. `private`
+    replaces that key of the definition."""
 
     name: str
     folder: str
@@ -42,6 +43,7 @@ class Listed:
     domain: str = ""
     shared: Sequence[str] = ()
     errors: Sequence[str] = ()
+    private: bool | None = None
 
 
 def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
@@ -68,7 +70,8 @@ def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
             folder, env = str(given.get("from", name)), given.get("env") or {}
             shared = tuple(given.get("shared") or ())
             errors = tuple((given.get("lint") or {}).get("errors") or ())
-            stacks.append(Listed(name, folder, env, str(given.get("domain", "")), shared, errors))
+            domain, private = str(given.get("domain", "")), given.get("private")
+            stacks.append(Listed(name, folder, env, domain, shared, errors, private))
     return stacks, findings
 
 
@@ -133,6 +136,8 @@ def _check(where: str, given: Mapping[str, Any]) -> list[Finding]:
     if "domain" in given and not (isinstance(given["domain"], str) and is_host(given["domain"])):
         remedy = "Write it like staging.example.com."
         findings.append(error(f"{where}.domain", "it is no host name", remedy))
+    if not isinstance(given.get("private", False), bool):
+        findings.append(error(f"{where}.private", "it is not true or false", "Write one of them."))
     if not isinstance(given.get("env") or {}, Mapping):
         findings.append(
             error(f"{where}.env", "it is not a dictionary", "Write NAME: value below it.")

@@ -401,6 +401,19 @@ SCHEMA = Key(
                 each=Key("value", like="a port, or a range as 5000-5010", fits=_is_port_range),
             ),
         ),
+        "private": Key(
+            "truth",
+            "whether a new site starts [private](coming-from-compose.md#open-the-site)",
+        ),
+        "private_allow": Key(
+            "list",
+            "the networks whose clients reach a private site without its link",
+            recheck=True,
+            each=Key("text", like="a network as 192.0.2.0/24", fits=is_network),
+        ),
+        "accepted_secrets": Key(
+            "list", "the variables whose known or empty value is intended", each=TEXT
+        ),
         "links": Key(
             "list",
             "web interfaces whose URL and login the summary prints: the service's first route, "

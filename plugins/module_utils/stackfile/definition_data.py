@@ -49,6 +49,8 @@ class CarriedKeys:
     schedule: dict[str, Any] = field(default_factory=dict)
     databases: dict[str, Any] = field(default_factory=dict)
     public_ports: dict[str, Any] = field(default_factory=dict)
+    private: bool = False
+    private_allow: list[str] = field(default_factory=list)
 
     @classmethod
     def of(cls: type[T], written: Mapping[str, object]) -> T:
@@ -85,6 +87,7 @@ class Definition(CarriedKeys):
     build_args: dict[str, object] = field(default_factory=dict)
     secrets: list[str] = field(default_factory=list)
     renewable: list[str] = field(default_factory=list)
+    accepted_secrets: list[str] = field(default_factory=list)
     derived_secrets: list[str] = field(default_factory=list)
     pins: dict[str, list[str]] = field(default_factory=dict)
     volumes: dict[str, dict[str, object]] = field(default_factory=dict)

@@ -69,6 +69,7 @@ stack_definition:
   dialect: compose
   files: {files}  # an override file is read only if it is listed
 """
+PRIVATE = "  private: true  # strangers get the 503 page, until `monsterstack open`\n"
 
 
 @dataclass(frozen=True)
@@ -82,6 +83,7 @@ class Options:
     port: int = 0
     compose_file: Sequence[str] = ()
     expose: Sequence[str] = ()
+    public: bool = False
 
 
 @dataclass(frozen=True)
@@ -191,6 +193,7 @@ def _around(
     listed = [os.path.relpath(path, home) for path in (*paths, home / OVERRIDE)]
     host = f"{{{{ {layout.site} if stack == '{stack}' else stack ~ '.preview.' ~ {layout.site} }}}}"
     written = DEFINITION.format(files=json.dumps(listed, ensure_ascii=False))
+    written += "" if options.public else PRIVATE
     written += "\n".join([*port_choices.definition_lines(app, choices, host), ""])
     definition = routes_of(home / FILE, domain, written)
     override = server_override.plan(app, definition, folder)

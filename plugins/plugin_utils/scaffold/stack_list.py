@@ -13,7 +13,7 @@ import yaml
 
 from ...module_utils.preflight.stacks import LIST
 
-Entry = str | list[str] | Mapping[str, "Entry"]
+Entry = str | bool | list[str] | Mapping[str, "Entry"]
 
 
 def with_entry(inventory: Path, entry: Entry) -> tuple[Path, str]:
@@ -29,7 +29,7 @@ def with_entry(inventory: Path, entry: Entry) -> tuple[Path, str]:
         # Anchors and block scalars can move the insertion, so the result is read again.
         with suppress(yaml.YAMLError):
             before, after = (yaml.load(one, yaml.BaseLoader) for one in (texts[file], text))
-            if after == {**before, LIST: [*before[LIST], entry]}:
+            if after == {**before, LIST: [*before[LIST], yaml.load(written, yaml.BaseLoader)]}:
                 return file, text
     raise ValueError(
         f"{LIST}: it must be a plain list in one file of {variables}/all, so that {written} can be "
@@ -45,6 +45,8 @@ def _list_in(text: str) -> yaml.Node | None:
 
 
 def _flow(entry: Entry) -> str:
+    if isinstance(entry, bool):
+        return json.dumps(entry)
     if isinstance(entry, list):
         return f"[{', '.join(map(_flow, entry))}]"
     if not isinstance(entry, str):

@@ -21,12 +21,19 @@ from ..scaffold import project
 from ..scaffold.addition import DEPLOY, Home
 from ..scaffold.compose_project import Plan, listed_files, validated_host
 from ..scaffold.project import File
+from ..scaffold.stack_list import Entry
 from ..stackfile import env_files
 from ..stackfile.env_files import Stored
 
 
 def plan(
-    home: Home, production: Production, name: str, domain: str, listed: Listed | None, key: str
+    home: Home,
+    production: Production,
+    name: str,
+    domain: str,
+    listed: Listed | None,
+    key: str,
+    is_public: bool = False,
 ) -> Plan:
     """Plan the instance `name`. One that is `listed` only gets the env files that it lacks.
 
@@ -48,8 +55,8 @@ def plan(
     vault = File(lambda: encrypted_files.encrypted(content).encode(), 0o600)
     replaced = {path: vault} if texts and file.exists() else {}
     if not listed:
-        entry = {"name": name, "from": production.name, **({"domain": domain} if domain else {})}
-        replaced |= home.listing(entry)
+        site: dict[str, Entry] = {"domain": domain, "private": not is_public} if domain else {}
+        replaced |= home.listing({"name": name, "from": production.name, **site})
     lines = [f"The stack {name} has the files of {production.name}, and values of its own."]
     for origin in Origin:
         if names := [one for one, found in deriver.origins.items() if found is origin]:
