@@ -13,7 +13,7 @@ from ..model.route_targets import Route
 from ..rollout import route_marks
 from ..rollout.route_result import WORKING, DebugPage, RouteResult, State
 from .page_client import PageClient
-from .route_requests import BROKEN, NoPathError, Response, Send
+from .route_requests import BROKEN, NoPathError, Response, Send, admitted
 from .route_site import Site
 
 
@@ -40,7 +40,7 @@ class Observer(PageClient):
 
         def through_edge(url: str, headers: Mapping[str, str]) -> Response:
             sock = self._connect(proxy, route.host, self._blind)
-            return self._exchange(sock, url, headers, is_grpc=False)
+            return self._exchange(sock, url, admitted(route, headers), is_grpc=False)
 
         try:
             if is_public and not result.debug_page:

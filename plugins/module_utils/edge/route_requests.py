@@ -161,7 +161,7 @@ class Client:
         def send(url: str, headers: Mapping[str, str]) -> Response:
             host = urlsplit(url).hostname or ""
             sock = ready.pop() if ready else self._connect(proxy, host, self._blind)
-            responses.append(self._exchange(sock, url, headers, route.is_grpc))
+            responses.append(self._exchange(sock, url, admitted(route, headers), route.is_grpc))
             return responses[-1]
 
         result = _followed(send, self._inspected, route, site.routes, result)
@@ -282,6 +282,12 @@ class Client:
     ) -> RouteResult:
         """Return the result with what a subclass finds in a response."""
         return result
+
+
+def admitted(route: Route, headers: Mapping[str, str]) -> Mapping[str, str]:
+    """Return the headers of a request through the edge, with the cookie of a private site."""
+    cookies = "; ".join(filter(None, [route.cookie, headers.get("Cookie")]))
+    return {**headers, "Cookie": cookies} if cookies else headers
 
 
 def _is_turned_away(response: Response, route: Route) -> bool:
