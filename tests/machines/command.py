@@ -13,6 +13,7 @@ from tests.machines.cluster import ARTIFACTS, PROJECT, Run, cluster, run_here
 
 # Projects stay here after a run, so that commands can be typed in them.
 KEPT = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache")) / "monsterstack-tests"
+NEW_SITE = ("init", "add", "add-staging")
 
 
 def _environment(version):
@@ -48,11 +49,14 @@ def _log():
     return ARTIFACTS / f"{cluster().machines.name}-commands.log"
 
 
-def monsterstack(folder, *words, version=PROJECT, env=()):
+def monsterstack(folder, *words, version=PROJECT, env=(), public=True):
     """Return the exit code, output and result.json. `version` is the checkout whose command runs.
 
-    The output also goes to artifacts/LAB-commands.log.
+    The output also goes to artifacts/LAB-commands.log. Most tests request their sites as strangers,
+    so a new site gets --public. The released versions have no private sites.
     """
+    if public and version == PROJECT and words[0] in NEW_SITE:
+        words = (*words, "--public")
     variables = _environment(version) | dict(env)
     for stale in folder.glob("artifacts/*/result.json"):
         stale.unlink()

@@ -207,7 +207,7 @@ def test_init_and_one_command_give_a_stack_behind_https(project):
     project.run("ansible-galaxy", "collection", "build", "--force", PROJECT, cwd=folder)
     archive = next(folder.glob("*.tar.gz"))
     project.run("ansible-galaxy", "collection", "install", "-f", "--no-deps", archive, cwd=folder)
-    project.playbook("init", "-e", "dir=shop", cwd=folder)
+    project.playbook("init", "-e", "dir=shop", "-e", "public=true", cwd=folder)
 
     project.edit("inventory/hosts.yml", "192.0.2.11", node.address)
     worker = f"w1: {{ansible_host: {cluster().workers[0].address}}}"
