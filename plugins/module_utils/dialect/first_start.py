@@ -39,7 +39,7 @@ def for_proxies(document: Api, order: Order, servers: Collection[str]) -> list[D
     return [
         link
         for link in _plain(order, servers)
-        if _is_proxy(services[link.service]) and not _calls(services[link.on], link.service)
+        if _is_proxy(services[link.service]) and not calls(services[link.on], link.service)
     ]
 
 
@@ -59,7 +59,8 @@ def _is_proxy(service: compose.Service) -> bool:
     return any(map(_PROXY.search, (image_name(service.image), service.name)))
 
 
-def _calls(service: compose.Service, host: str) -> bool:
+def calls(service: compose.Service, host: str) -> bool:
+    """Return whether a service's command, health check or variables name a host."""
     check = service.healthcheck.test if service.healthcheck else ()
     texts = [service.command, *check, *service.environment.values()]
     return host in texts or names_host(" ".join(texts), host)

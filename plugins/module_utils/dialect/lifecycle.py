@@ -22,6 +22,7 @@ START_PERIOD = f"{START_SECONDS // 60}m0s"
 MONITOR = "15s"
 START_FIRST = "a new task starts before the old one stops"
 STOP_FIRST = "the old task stops before a new one starts"
+MAY_END = "may end with exit code 0"
 _SERVERS = (*compose.SERVERS, "caddy", "httpd", "pgvector", "postgis", "traefik", "valkey")
 _SERVES = re.compile(r"$|-|(?:\w+-server|mariadbd|memcached|mongod|mysqld|nginx|postgres)(?: |$)")
 
@@ -57,7 +58,7 @@ def translate_restart(draft: Draft, is_server: bool) -> None:
         draft.changed("is a worker, and is always restarted")
     else:
         body["restart"] = restart
-        draft.changed("may end with exit code 0")
+        draft.changed(MAY_END)
         if not is_declared:
             deploy = section(body, "deploy")
             deploy["labels"] = {**dict(pairs(deploy.get("labels"))), workers.UNDECLARED: "true"}

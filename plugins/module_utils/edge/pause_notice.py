@@ -18,15 +18,17 @@ from ..stackfile.dialect import notes_of
 def lines(
     stack: str, document: Api, entries: Mapping[str, ServiceChange], recorded: Api, nodes: int
 ) -> list[str]:
-    """Return a line for each routed service that has no task for a while.
+    """Return a line for each service with a route's requests that has no task for a while.
 
     `document` is the file to deploy, and `recorded` that of the last good release.
     """
     waiting = relay.waiting_in(document)
+    proxies = {one: name for name, notes in notes_of(document).items() for one in notes.upstreams}
     found = []
     for name, service in compose.parse(document).services.items():
         entry = entries.get(name, {})
-        if entry.get("action") != "changed" or not route_labels.rules_of(service.labels):
+        is_routed = route_labels.rules_of(service.labels)
+        if entry.get("action") != "changed" or not (is_routed or name in proxies):
             continue
         is_known = name in recorded.get("services", ())
         keeps_tasks = is_known and task_spec.keeps_tasks(recorded, document, name)
@@ -35,6 +37,9 @@ def lines(
             reason, remedy = _cause(service, _is_chosen(document, name))
             wait = f"wait at the edge for up to {pauses.WAIT_SECONDS} s"
             effect = wait if f"{stack}_{name}" in waiting else "can fail meanwhile"
+            if name in proxies:  # the proxy responds with an error, so the edge holds nothing
+                passed = f"that {proxies[name]} passes to it fail meanwhile"
+                effect = f"{effect}, and those {passed}" if is_routed else passed
             text = f"{name}: the site pauses until the new task is ready, because {reason}."
             found.append(f"{text} Requests {effect}. {remedy}".strip())
     return found

@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..dialect import first_start
+from ..dialect import first_start, upstreams
 from ..stackfile import dialect
 from ..stackfile.start_order import Condition, Order
 from . import deployable
@@ -68,6 +68,9 @@ def stages(given: Mapping[str, Any], jobs: Sequence[str], run: bool, work: Work)
     is_ordered = is_first and not work.blocked and dialect.KEY in given
     databases = first_start.for_databases(given, order, endless) if is_ordered else []
     order = order.waiting_at(databases)
+    proxied = [] if work.blocked else upstreams.awaited(given, work.new, work.changed)
+    proxied = [link for link in proxied if link.on in endless]
+    proxies, order = {link.service for link in proxied}, upstreams.ordered(order, proxied)
     free = {name for name in work.changed if not work.held & {name, *order.waited_for(name)}}
     plan = _Plan(order, set(work.new), set() if work.blocked else free, set(work.ill))
     plan.jobs = list(jobs) if run else []
@@ -80,14 +83,19 @@ def stages(given: Mapping[str, Any], jobs: Sequence[str], run: bool, work: Work)
         needs = plan.needs(job) | (plan.new & {one.on for one in order.behind(job)})
         if is_first and job not in awaited and not given["services"][job].get("depends_on"):
             # Start the other services, such as the database, except those that need the job's work.
-            others = {one for one in services if images[one] != images[job]}
+            others = {one for one in services if images[one] != images[job]} - proxies
             others = {one for one in others if not order.waited_for(one) & {*plan.jobs}}
             needs = others | (plan.new & {d.on for one in others for d in order.behind(one)})
         plan.start(needs)
         plan.run(job)
     if not work.blocked:
         due = (work.new | work.changed) - plan.started
-        plan.start({one for name in due for one in plan.needs(name)})
+        plan.start({one for name in due - proxies for one in plan.needs(name)})
+        if proxies:
+            # An upstream may need any other service, so only the proxies stay behind.
+            later = {one for one in due if proxies & {one, *order.waited_for(one)}}
+            plan.eager = (endless & (plan.new | plan.changed)) - later
+            plan.start({one for name in due & proxies for one in plan.needs(name)})
     if is_ordered and (links := first_start.for_proxies(given, order, endless)):
         # All other services start now, because a proxy's upstream may need any of them.
         plan.order, plan.eager = order.waiting_at(links), endless

@@ -32,9 +32,10 @@ class Notes:
     changes: list[str] = field(default_factory=list)  # phrases for the plan
     keeps_volumes: bool = False  # its anonymous volumes get names
     is_job: bool = False
-    ready_port: int = 0  # the route's port, or 0
+    ready_port: int = 0  # the port that gets a route's requests, or 0
     image: ImageConfig | None = None
     renewed: list[str] = field(default_factory=list)  # the anonymous volumes of a built service
+    upstreams: dict[str, int] = field(default_factory=dict)  # a routed proxy's ports, by service
 
 
 def notes_of(document: Mapping[str, Any]) -> dict[str, Notes]:
@@ -47,6 +48,7 @@ def notes_of(document: Mapping[str, Any]) -> dict[str, Notes]:
             int(entry.get("ready_port") or 0),
             ImageConfig(**entry["image"]) if entry.get("image") else None,
             renewed=list(entry.get("renewed") or ()),
+            upstreams=dict(entry.get("upstreams") or {}),
         )
         for name, entry in (document.get(KEY) or {}).items()
     }

@@ -24,6 +24,18 @@ NOT_HTTP = frozenset(
 Ask = Callable[[str], str]
 
 
+class Hidden(str):
+    """A question whose answer the terminal must not show."""
+
+
+class AmbiguousError(ValueError):
+    """The files do not say which port is the site. `targets` are the most likely ones."""
+
+    def __init__(self, message: str, targets: Sequence[Target]) -> None:
+        super().__init__(message)
+        self.targets = targets
+
+
 def read(
     stack_folder: Path, files: Sequence[Path], given: Mapping[str, str] | None = None
 ) -> StackFile:
@@ -54,6 +66,19 @@ def _own_site(application: Application, targets: set[Target]) -> set[Target]:
         if application.services[one.service].dockerfile not in builds
     )
     return set() if has_rival else sites
+
+
+def _entrances(application: Application, proxies: Mapping[str, Proxy], name: str) -> list[Target]:
+    """Return where a proxy takes HTTP, so that no guess leads past a proxy that lacks such a port.
+
+    A proxy that publishes nothing is not in the way of an upstream that does.
+    """
+    proxy, services = proxies.get(name, Proxy()), application.services
+    ports = {port.target for port in services[name].ports}
+    is_beside = not ports and any(services[one.service].ports for one in proxy.upstreams)
+    if not (proxy.is_read and proxy.upstreams) or ports - NOT_HTTP or is_beside:
+        return []
+    return [Target(name, port) for port in proxy.ports[:1] or [80]]
 
 
 def web_target(
@@ -87,6 +112,7 @@ def web_target(
         for target in sorted(proxy.upstreams, key=str)
         if target.port and target.service in names
     ]
+    exposed += [one for name in names for one in _entrances(application, proxies, name)]
     known = list(dict.fromkeys([*(target for target, _port in published), *exposed]))
     of_images = [Target(name, one) for name in names for one in services[name].built.exposed]
     of_images += [Target(name, 80) for name in names if PROXIES.fullmatch(services[name].program)]
@@ -112,7 +138,7 @@ def web_target(
             )
         possible = [Target(name, port) for name in names]
     likely = set(filter(is_likely, possible))
-    # A request passes a proxy before it reaches the services whose labels name it.
+    # A request passes a proxy before it reaches the proxy's upstreams.
     inner = {
         target.service
         for name in {one.service for one in likely} & proxies.keys()
@@ -134,8 +160,9 @@ def web_target(
         return (not service and proxies.get(found.service, Proxy()).only_target) or found
     choices = ", ".join(map(str, possible)) or f"{', '.join(names)}, without a known HTTP port"
     unset = ", ".join(sorted(application.interpolation.unset))
-    raise ValueError(
+    raise AmbiguousError(
         f"The web service is ambiguous: the Compose file has {choices}. Name it and the port in "
         "its container with -e service=NAME -e http_port=PORT."
-        + (f"\nThese variables have no value in {application.dotenv}: {unset}." if unset else "")
+        + (f"\nThese variables have no value in {application.dotenv}: {unset}." if unset else ""),
+        [target for target in possible if target in best],
     )

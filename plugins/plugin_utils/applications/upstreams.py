@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Follow a route through the application's own proxies, for the lint and for the release."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from ...module_utils.dialect.site_variable import site_variables
+from ...module_utils.model.findings import Finding, warning
+from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.dialect import notes_of, with_notes
+from .model import Application
+from .on_server import ServerApplication
+from .proxies import Proxy, proxies_of
+
+RULE = "route-scheme"
+
+
+def routed_services(definition: Definition) -> list[str]:
+    return [str(one.get("service")) for one in definition.routes if not one.get("redirect")]
+
+
+def reached(application: Application, routed: Collection[str]) -> dict[str, Proxy]:
+    """Return the proxies that get the routes' requests, directly or from another proxy."""
+    proxies, names = proxies_of(application), list(dict.fromkeys(routed))
+    for name in names:
+        passed = proxies[name].upstreams if name in proxies else ()
+        names += dict.fromkeys(one.service for one in passed if one.service not in names)
+    return {name: proxies[name] for name in names if name in proxies}
+
+
+def check(application: Application, definition: Definition) -> Iterator[Finding]:
+    """Report the lines with which a proxy tells the application that a request came by HTTP."""
+    for name, proxy in reached(application, routed_services(definition)).items():
+        problem = (
+            f"{name} gets plain HTTP from the edge, and so sends X-Forwarded-Proto: http. Logins "
+            "then fail, and links begin with http://"
+        )
+        for lost in proxy.lost_schemes:
+            yield warning(lost.place, problem, f"{lost.remedy}.", RULE)
+
+
+def noted(
+    document: dict[str, Any],
+    paths: Sequence[Path],
+    definition: Definition,
+    values: Mapping[str, str],
+    planned: Mapping[Path, str] | None = None,
+) -> dict[str, Any]:
+    """Return a translated Compose file whose notes have the upstreams of its routed proxies."""
+    notes = notes_of(document)
+    if len(notes) < 2 or not definition.routes:
+        return document
+    paths = [Path(os.path.abspath(path)) for path in paths]
+    values = site_variables(definition) | dict(values)
+    try:
+        application = ServerApplication(paths, definition, values, planned)
+    except ValueError:
+        return document  # only Docker's client can read the files
+    for name, proxy in reached(application, routed_services(definition)).items():
+        if name in notes:
+            # A service with several ports is ready when the first one listens.
+            ports = {one.service: one.port for one in reversed(proxy.upstreams) if one.port}
+            notes[name].upstreams = {one: ports[one] for one in sorted(ports) if one in notes}
+    return with_notes(document, notes)
