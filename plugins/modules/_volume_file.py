@@ -42,8 +42,7 @@ import json
 import subprocess
 import tempfile
 from collections.abc import Iterator, Sequence
-from dataclasses import asdict, dataclass
-from functools import partial
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
@@ -56,18 +55,7 @@ from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, ep
 from ..module_utils.model.api import Api
 from ..module_utils.stackfile import mounts
 from ..module_utils.volumes import data_folders, file_restore
-
-
-@dataclass(frozen=True)
-class Located:
-    """A file of the snapshot `snapshot`. `saved` is its path there, and `shown` names that."""
-
-    volume: str
-    aside: str
-    snapshot: str
-    shown: str
-    saved: str
-    wanted: dict[str, Any]
+from ..module_utils.volumes.file_restore import Located
 
 
 def pieces(arguments: Sequence[str]) -> Iterator[bytes]:
@@ -107,8 +95,9 @@ def locate(engine: Engine, params: Api) -> dict[str, Any]:
     if entry.kind != "file" or not inner:
         raise PartError(f"{params['path']} is no single file in a volume. To restore all: {whole}")
     aside = f"{mounts.volume_stem(place.volume)}.before.{request.stamp}"
-    wanted = asdict(file_restore.Wanted(inner, entry.size, entry.mode, entry.owner))
-    file = Located(place.volume, aside, part.source.id, str(part.source), entry.path, wanted)
+    wanted = asdict(file_restore.Wanted(inner, part.size, entry.mode, entry.owner))
+    source, journals = part.source, list(part.journals)
+    file = Located(place.volume, aside, source.id, str(source), entry.path, journals, wanted)
     return {"changed": False, "hostname": hostname, "file": asdict(file)}
 
 
@@ -131,20 +120,15 @@ def root_of(engine: Engine, name: str) -> Iterator[Path]:
         yield folder
 
 
-def restore(engine: Engine, path: str, file: Located, dry: bool) -> dict[str, Any]:
+def restore(engine: Engine, params: Api, dry: bool) -> dict[str, Any]:
+    path, file = params["path"], Located(**params["file"])
+
     def aside() -> Path:
         return Path(engine.post("/volumes/create", {"Name": file.aside})["Mountpoint"])
 
-    download = partial(parts.contents, pieces, file.snapshot, file.saved)
-    wanted = file_restore.Wanted(**file.wanted)
-    with root_of(engine, file.volume) as root:
-        changed, is_kept = file_restore.restore(root, wanted, download, aside, dry)
-    if not changed:
-        return {"changed": False, "lines": [f"{path} is already as in {file.shown}."]}
-    verb = "would be" if dry else "is"
-    lines = [f"{path} {verb} restored from {file.shown}."]
-    lines += [f"The replaced file {verb} kept in the volume {file.aside}."] if is_kept else []
-    return {"changed": True, "lines": lines}
+    with file_restore.fetched(pieces, file) as found, root_of(engine, file.volume) as root:
+        outcome = file_restore.restore(root, *found, aside, dry)
+    return {"changed": outcome.changed, "lines": outcome.lines(params["stack"], path, file, dry)}
 
 
 def main() -> None:
@@ -163,8 +147,7 @@ def main() -> None:
     try:
         if params["file"] is None:
             module.exit_json(**locate(engine, params))
-        file = Located(**params["file"])
-        module.exit_json(**restore(engine, params["path"], file, module.check_mode))
+        module.exit_json(**restore(engine, params, module.check_mode))
     except (PartError, BackupError, EngineError, OSError) as error:
         module.fail_json(msg=str(error), findings=[str(error)])
 

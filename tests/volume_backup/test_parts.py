@@ -9,7 +9,11 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import parts, restores
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import (
+    parts,
+    restores,
+    sqlite_files,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.parts import (
     PartError,
     Place,
@@ -123,7 +127,8 @@ def restore(tmp_path):
     def run(inner, download=lambda: [b"old"], dry=False):
         wanted = file_restore.Wanted(inner, 3, 0o640, (os.getuid(), os.getgid()))
         aside = partial(Path, tmp_path / "aside")
-        return file_restore.restore(tmp_path / "root", wanted, download, aside, dry)
+        outcome = file_restore.restore(tmp_path / "root", wanted, download, aside, dry)
+        return outcome.changed, bool(outcome.kept)
 
     return run
 
@@ -149,7 +154,7 @@ def test_a_restored_file_sets_the_present_one_aside_and_a_repetition_changes_not
 def test_a_rejected_restore_changes_no_file(restore, tmp_path, inner, download):
     (tmp_path / "host").mkdir()
     (tmp_path / "root/link").symlink_to(tmp_path / "host")
-    (tmp_path / "root/index.db").write_bytes(file_restore.SQLITE)
+    (tmp_path / "root/index.db").write_bytes(sqlite_files.MAGIC)
     (tmp_path / "root/file").write_text("present")
     before = sorted(tmp_path.rglob("*"))
     with pytest.raises(PartError):

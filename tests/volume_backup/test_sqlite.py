@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from roles.volume_backup.files.swarm_backup import sqlite
+from roles.volume_backup.files.swarm_backup import sqlite, sqlite_files
 from roles.volume_backup.files.swarm_backup.snapshot import Snapshots
 from roles.volume_backup.files.swarm_backup.system import BackupError
 from tests.volume_backup.database_node import programs
@@ -130,10 +130,10 @@ def test_a_crashed_writers_files_give_the_committed_data_and_stay(tmp_path, mode
     live, copy = create(tmp_path / "live/db", mode, 500), tmp_path / "copy/db"
     copy.parent.mkdir()
     subprocess.run([sys.executable, "-c", CRASH, live], check=True)
-    before = {suffix: one[::2] for suffix, one in sqlite.state(live).items()}
+    before = {suffix: one[::2] for suffix, one in sqlite_files.state(live).items()}
     assert sqlite.copy_of(live, copy, is_remote)
     assert_consistent(copy, 1)
-    assert {suffix: one[::2] for suffix, one in sqlite.state(live).items()} == before
+    assert {suffix: one[::2] for suffix, one in sqlite_files.state(live).items()} == before
     assert len(before) == 2
 
 
@@ -144,8 +144,8 @@ def test_databases_are_found_by_content_without_following_links(tmp_path):
     (tmp_path / "volume/folder").symlink_to(tmp_path / "outside")
     (tmp_path / "volume/db.sqlite3").write_bytes(bytes(4096))
     os.mkfifo(tmp_path / "volume/pipe")
-    assert sqlite.find(tmp_path / "volume", [tmp_path / "volume/skipped"]) == [found]
-    assert sqlite.find(found) == [found]
+    assert sqlite_files.find(tmp_path / "volume", [tmp_path / "volume/skipped"]) == [found]
+    assert sqlite_files.find(found) == [found]
 
 
 def test_the_check_finds_damage_but_accepts_what_needs_the_application(tmp_path):

@@ -13,10 +13,11 @@ from typing import Any
 
 import click
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import parts, sqlite_files
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.units import size_text
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime import ignored_folders
 
-from .terminal import note
+from .terminal import note, printable
 
 FOLDER = Path("artifacts/downloads")
 BLOCK = 2**20
@@ -40,22 +41,57 @@ def _unfinished(target: Path, size: int) -> Iterator[Path]:
     folder.mkdir(0o700, parents=True)
     try:
         yield folder / target.name
-        _merge(folder / target.name, target)
+        _merge(folder, target.parent)
     finally:
         shutil.rmtree(folder)
 
 
 def _merge(new: Path, target: Path) -> None:
-    """Move a download to its place. The files of an earlier one stay, as they may be edited."""
-    if new.is_dir() and target.is_dir() and not (new.is_symlink() or target.is_symlink()):
-        for entry in new.iterdir():
-            _merge(entry, target / entry.name)
-    elif not (target.exists() or target.is_symlink()):
-        new.rename(target)
+    """Move a folder's downloads to their place. Earlier ones stay, as they may be edited."""
+    present = set()
+    for entry in sorted(new.iterdir()):  # a database comes before its journals
+        moved = target / entry.name
+        if entry.is_dir() and moved.is_dir() and not (entry.is_symlink() or moved.is_symlink()):
+            _merge(entry, moved)
+        elif moved.exists(follow_symlinks=False):
+            if _is_database(entry):
+                present |= {entry.name + suffix for suffix in sqlite_files.SIDE_FILES}
+                _note_present(moved)
+        elif entry.name not in present:
+            # SQLite would apply the journals of a deleted download to this one.
+            for suffix in sqlite_files.SIDE_FILES if _is_database(entry) else ():
+                Path(f"{moved}{suffix}").unlink(missing_ok=True)
+            entry.rename(moved)
+
+
+def _is_database(path: Path) -> bool:
+    return path.is_file(follow_symlinks=False) and bool(sqlite_files.find(path))
+
+
+def _note_present(path: Path) -> None:
+    note(f"{printable(str(path))} is an earlier download, and stays. To get it again, delete it.")
+
+
+def _note_journals(name: str, problem: str) -> None:
+    note(f"Keep {printable(name)} with its journal, which SQLite cannot apply here: {problem}")
+
+
+def save_part(target: Path, program: parts.Program, part: parts.Part) -> None:
+    """Download a snapshot's file or folder. Each SQLite database has all its commits."""
+    snapshot, path = part.source.id, part.entry.path
+    if part.entry.kind == "dir":
+        save_folder(target, parts.contents(program, snapshot, path), part.size, path)
+    elif target.exists():
+        _note_present(target)
+    else:
+        with _unfinished(target, part.size) as file:
+            if problem := parts.save(program, snapshot, path, part.journals, file):
+                _note_journals(target.name, problem)
 
 
 def save_file(target: Path, pieces: Iterator[bytes], size: int) -> None:
     if target.exists():
+        _note_present(target)
         return
     with _unfinished(target, size) as path, path.open("xb") as file:
         path.chmod(0o600)
@@ -76,6 +112,8 @@ def save_folder(target: Path, pieces: Iterator[bytes], size: int, prefix: str) -
                     note(f"Left out: {problem}")
                 archive.members.clear()  # type: ignore[attr-defined]  # it would keep each header
         stream.read()  # a failure of the sender comes after its last byte
+        for database, problem in sqlite_files.settle_below(folder).items():
+            _note_journals(str(database.relative_to(folder)), problem)
 
 
 class _Stream(io.RawIOBase):

@@ -155,11 +155,7 @@ class Backups:
     def _save(self, part: Part, name: str) -> Path:
         file = downloads.place(self._cluster.stack, part.source.time, name)
         note(f"From {part.source}: {size_text(part.size)}")
-        pieces = parts.contents(self._program, part.source.id, part.entry.path)
-        if part.entry.kind == "dir":
-            downloads.save_folder(file, pieces, part.size, part.entry.path)
-        else:
-            downloads.save_file(file, pieces, part.size)
+        downloads.save_part(file, self._program, part)
         return file
 
     def _download_database(self, name: str) -> Path:

@@ -9,13 +9,14 @@ import math
 import posixpath
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 
 from ..model import times
 from ..model.api import Api
 from ..model.run_labels import labels_of
 from ..stackfile import mounts
 from ..stackfile.schedule import is_run
-from . import restores
+from . import restores, sqlite_files
 from .restores import STACK, Request, plain_name
 from .snapshot_choice import Source, Target, choose
 
@@ -56,11 +57,15 @@ class Entry:
 
 @dataclass(frozen=True)
 class Part:
-    """What a snapshot has at a path. A folder's `size` is that of all its files, if asked for."""
+    """What a snapshot has at a path. A folder's `size` is that of all its files, if asked for.
+
+    A file's `journals` are the suffixes of SQLite's journals beside it, which count in its `size`.
+    """
 
     source: Source
     entry: Entry
     size: int
+    journals: tuple[str, ...] = ()
 
 
 def check_snapshot(text: str) -> None:
@@ -136,15 +141,15 @@ def candidates(
 
 
 def entries(
-    program: Program, source: Source, path: str, recursive: bool = False
+    program: Program, source: Source, *paths: str, recursive: bool = False
 ) -> Iterator[Entry]:
-    """Yield what a snapshot has at a path of the node, and in the folder there."""
+    """Yield what a snapshot has at paths of the node, and in the folders there."""
     options = ["--recursive"] if recursive else []
     rest = b""
-    for piece in program(["restic", "--no-lock", "ls", "--json", *options, source.id, path]):
+    for piece in program(["restic", "--no-lock", "ls", "--json", *options, source.id, *paths]):
         *lines, rest = (rest + piece).split(b"\n")
         for node in map(json.loads, lines):
-            if "type" in node and mounts.is_within(node["path"], path):
+            if "type" in node and any(mounts.is_within(node["path"], path) for path in paths):
                 owner = node.get("uid", 0), node.get("gid", 0)
                 mode = node.get("mode", 0) & 0o777
                 yield Entry(
@@ -158,10 +163,16 @@ def path_in(source: Source, inner: str) -> str:
 
 
 def look_up(program: Program, source: Source, path: str, measures: bool = False) -> Part | None:
-    own, size = None, 0
-    for entry in entries(program, source, path, recursive=measures):
-        own = entry if entry.path == path else own
-        size += entry.size
+    suffixes = {path + suffix: suffix for suffix in sqlite_files.JOURNALS}
+    own, size, journals = None, 0, {}
+    for entry in entries(program, source, path, *suffixes, recursive=measures):
+        if mounts.is_within(entry.path, path):
+            own = entry if entry.path == path else own
+            size += entry.size
+        elif entry.path in suffixes and entry.kind == "file" and entry.size:
+            journals[suffixes[entry.path]] = entry.size
+    if own and own.kind == "file":
+        return Part(source, own, size + sum(journals.values()), tuple(journals))
     return Part(source, own, size) if own else None
 
 
@@ -179,3 +190,16 @@ def find(program: Program, sources: Sequence[Source], inner: str, measures: bool
 def contents(program: Program, snapshot: str, path: str) -> Iterator[bytes]:
     """Yield a file's bytes, or a folder as a tar stream with the node's paths."""
     return program(["restic", "--no-lock", "dump", snapshot, path])
+
+
+def save(program: Program, snapshot: str, path: str, journals: Sequence[str], file: Path) -> str:
+    """Write a file into a private folder, and apply its journals if it is a SQLite database.
+
+    Return why SQLite cannot apply them, or "". They are then beside the file.
+    """
+    for suffix in ("", *journals):
+        copy = Path(f"{file}{suffix}")
+        copy.touch(0o600, exist_ok=False)
+        with copy.open("wb") as stream:
+            stream.writelines(contents(program, snapshot, path + suffix))
+    return sqlite_files.settle_below(file).get(file, "")

@@ -12,18 +12,25 @@ import hashlib
 import os
 import shutil
 import stat
-from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
+import tempfile
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path, PurePosixPath
-from typing import BinaryIO
+from typing import Any, BinaryIO
 
+from ..backup import parts
 from ..backup.parts import PartError
+from ..backup.sqlite_files import JOURNAL_MAGICS, JOURNALS, MAGIC, SIDE_FILES
 from .data_folders import need_space
 
 UNFINISHED = ".monsterstack-restoring"
-SQLITE = b"SQLite format 3\0"
+SCRATCH = Path("/var/tmp")  # /tmp may be in memory
 BLOCK = 2**20
+NAME_MAX = 255
+WHOLE = "Restore its volume: ansible-playbook playbooks/volume_restore.yml"
+
+Download = Callable[[], Iterable[bytes]]
 
 
 @dataclass(frozen=True)
@@ -36,35 +43,120 @@ class Wanted:
     owner: tuple[int, int]
 
 
+@dataclass(frozen=True)
+class Located:
+    """A file of the snapshot `snapshot`. `saved` is its path there, and `shown` names that."""
+
+    volume: str
+    aside: str
+    snapshot: str
+    shown: str
+    saved: str
+    journals: Sequence[str]
+    wanted: dict[str, Any]
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """`kept` has the names of the replaced files, which are copied aside."""
+
+    changed: bool
+    kept: tuple[str, ...] = ()
+    is_database: bool = False
+
+    def lines(self, stack: str, path: str, file: Located, dry: bool) -> list[str]:
+        if not self.changed:
+            return [f"{path} is already as in {file.shown}."]
+        verb = "would be" if dry else "is"
+        lines = [f"{path} {verb} restored from {file.shown}."]
+        lines += [f"The earlier {one} {verb} kept in the volume {file.aside}." for one in self.kept]
+        if self.is_database:
+            lines.append(
+                "A task that had the lost database open still writes to that one. Restart it now: "
+                f"ansible-playbook playbooks/restart.yml -e stack={stack}"
+            )
+        return lines
+
+
+@contextlib.contextmanager
+def fetched(program: parts.Program, file: Located) -> Iterator[tuple[Wanted, Download]]:
+    """Yield a snapshot's file for `restore`, with its journals applied, which changes its size.
+
+    SQLite follows links, so it works outside the volume. Raises PartError, BackupError, OSError.
+    """
+    wanted = Wanted(**file.wanted)
+    if not file.journals:
+        yield wanted, partial(parts.contents, program, file.snapshot, file.saved)
+        return
+    need_space(wanted.size, SCRATCH, "the file")
+    with tempfile.TemporaryDirectory(prefix="monsterstack-restoring.", dir=SCRATCH) as folder:
+        copy = Path(folder, "file")
+        if problem := parts.save(program, file.snapshot, file.saved, file.journals, copy):
+            name = PurePosixPath(file.saved).name
+            raise PartError(f"SQLite cannot apply the journal of {name}: {problem}. {WHOLE}")
+        with copy.open("rb") as settled:
+            yield replace(wanted, size=copy.stat().st_size), partial(_blocks, settled)
+
+
 def restore(
-    root: Path,
-    wanted: Wanted,
-    download: Callable[[], Iterable[bytes]],
-    aside: Callable[[], Path],
-    dry: bool,
-) -> tuple[bool, bool]:
-    """Return whether the file changes, and whether a present one is copied below `aside()`.
+    root: Path, wanted: Wanted, download: Download, aside: Callable[[], Path], dry: bool
+) -> Outcome:
+    """Write the file, and copy what it replaces below `aside()`.
 
     Raises PartError, BackupError and OSError.
     """
     path = PurePosixPath(wanted.inner)
-    with _present(root, path) as present:
-        if present and _is_same(present, wanted.size, download):
-            return False, False
-        present_size = os.fstat(present.fileno()).st_size if present else 0
-        need_space(wanted.size + present_size, root, "the file")
+    _reject_side_file(root, path)
+    with _regular(root, path, must=True) as present, _side_files(root, path) as sides:
+        has_journal = _has_journal(path, sides)
+        if present and not has_journal and _is_same(present, wanted.size, download):
+            return Outcome(False)
+        # SQLite would apply the journals of a lost database to the restored one, and corrupt it.
+        is_plain = bool(sides) and next(iter(download()), b"").startswith(MAGIC)
+        if present and (_starts(present, MAGIC) or (has_journal and not is_plain)):
+            raise _in_use(path.name)
+        stale = sides if is_plain or has_journal else {}
+        replaced = {**({path.name: present} if present else {}), **stale}
+        sizes = [os.fstat(file.fileno()).st_size for file in replaced.values()]
+        need_space(wanted.size + sum(sizes), root, "the file")
         if dry:
-            return True, bool(present)
+            return Outcome(True, tuple(replaced))
         with _folder(root, path.parent, creates=True) as folder:
             try:
-                _write(folder, wanted, download())
-                if present:
-                    _keep(present, aside() / path)
+                is_database = _write(folder, wanted, download()).startswith(MAGIC)
+                for name, file in replaced.items():
+                    _keep(file, aside() / path.with_name(name))
+                for name in stale:
+                    os.unlink(name, dir_fd=folder)
                 os.rename(UNFINISHED, path.name, src_dir_fd=folder, dst_dir_fd=folder)
                 os.fsync(folder)
             finally:
                 _discard(folder)
-        return True, bool(present)
+        return Outcome(True, tuple(replaced), is_database or bool(stale))
+
+
+def _in_use(name: str) -> PartError:
+    return PartError(
+        f"{name} is a SQLite database, which must not change while it is open. {WHOLE}"
+    )
+
+
+def _reject_side_file(root: Path, path: PurePosixPath) -> None:
+    """An earlier journal beside a present database would corrupt it."""
+    if path.name.endswith(SIDE_FILES) and (name := path.name.rpartition("-")[0]).strip("."):
+        database = path.with_name(name)
+        with _regular(root, database) as file, _side_files(root, database) as sides:
+            if file and (_starts(file, MAGIC) or _has_journal(database, sides)):
+                raise _in_use(name)
+
+
+def _starts(file: BinaryIO, *magics: bytes) -> bool:
+    return os.pread(file.fileno(), len(MAGIC), 0).startswith(magics)
+
+
+def _has_journal(path: PurePosixPath, sides: dict[str, BinaryIO]) -> bool:
+    journals = (sides.get(path.name + suffix) for suffix in JOURNALS)
+    return any(file and _starts(file, *JOURNAL_MAGICS) for file in journals)
 
 
 @contextlib.contextmanager
@@ -91,21 +183,32 @@ def _folder(root: Path, inner: PurePosixPath, creates: bool) -> Iterator[int]:
 
 
 @contextlib.contextmanager
-def _present(root: Path, path: PurePosixPath) -> Iterator[BinaryIO | None]:
-    """Yield the file that is at the path now."""
+def _regular(root: Path, path: PurePosixPath, must: bool = False) -> Iterator[BinaryIO | None]:
+    """Yield the regular file that is at the path now. With `must`, any other kind is rejected."""
     with contextlib.ExitStack() as files:
         file = None
         with contextlib.suppress(FileNotFoundError), _folder(root, path.parent, False) as folder:
-            if not stat.S_ISREG(os.lstat(path.name, dir_fd=folder).st_mode):
+            if stat.S_ISREG(os.lstat(path.name, dir_fd=folder).st_mode):
+                flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
+                file = files.enter_context(open(os.open(path.name, flags, dir_fd=folder), "rb"))
+            elif must:
                 raise PartError(f"{path.name} is now a link or a folder. Move it away first.")
-            flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
-            file = files.enter_context(open(os.open(path.name, flags, dir_fd=folder), "rb"))
-        if file and os.pread(file.fileno(), len(SQLITE), 0) == SQLITE:
-            raise PartError(
-                f"{path.name} is a SQLite database, which must not change while it is open. "
-                "Restore its volume: ansible-playbook playbooks/volume_restore.yml"
-            )
         yield file
+
+
+@contextlib.contextmanager
+def _side_files(root: Path, path: PurePosixPath) -> Iterator[dict[str, BinaryIO]]:
+    """Yield the files beside the path that SQLite would take as its own, by name."""
+    with contextlib.ExitStack() as files:
+        names = [path.name + suffix for suffix in SIDE_FILES]
+        names = [name for name in names if len(os.fsencode(name)) <= NAME_MAX]
+        found = {name: files.enter_context(_regular(root, path.with_name(name))) for name in names}
+        yield {name: file for name, file in found.items() if file}
+
+
+def _blocks(file: BinaryIO) -> Iterator[bytes]:
+    file.seek(0)
+    return iter(partial(file.read, BLOCK), b"")
 
 
 def _digest(pieces: Iterable[bytes]) -> bytes:
@@ -115,10 +218,10 @@ def _digest(pieces: Iterable[bytes]) -> bytes:
     return digest.digest()
 
 
-def _is_same(present: BinaryIO, size: int, download: Callable[[], Iterable[bytes]]) -> bool:
+def _is_same(present: BinaryIO, size: int, download: Download) -> bool:
     if os.fstat(present.fileno()).st_size != size:
         return False
-    return _digest(iter(partial(present.read, BLOCK), b"")) == _digest(download())
+    return _digest(_blocks(present)) == _digest(download())
 
 
 def _discard(folder: int) -> None:
@@ -126,9 +229,10 @@ def _discard(folder: int) -> None:
         os.unlink(UNFINISHED, dir_fd=folder)
 
 
-def _write(folder: int, wanted: Wanted, pieces: Iterable[bytes]) -> None:
+def _write(folder: int, wanted: Wanted, pieces: Iterable[bytes]) -> bytes:
+    """Write the unfinished file, and return its first bytes."""
     _discard(folder)
-    flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL
+    flags = os.O_RDWR | os.O_CREAT | os.O_EXCL
     with open(os.open(UNFINISHED, flags, 0o600, dir_fd=folder), "wb") as file:
         file.writelines(pieces)
         if file.tell() != wanted.size:
@@ -137,6 +241,7 @@ def _write(folder: int, wanted: Wanted, pieces: Iterable[bytes]) -> None:
         os.fchown(file.fileno(), *wanted.owner)
         os.fchmod(file.fileno(), wanted.mode)
         os.fsync(file.fileno())
+        return os.pread(file.fileno(), len(MAGIC), 0)
 
 
 def _keep(present: BinaryIO, copy: Path) -> None:

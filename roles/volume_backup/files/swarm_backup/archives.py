@@ -10,7 +10,7 @@ import shutil
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import sqlite
+from . import sqlite, sqlite_files
 from .capacity import need_space, watched
 from .databases import Database, NoDumpError, Server
 from .dumps import dumped, empty_like, load_saved, running_database
@@ -45,12 +45,12 @@ def substitutes(volume: str, root: Path, folder: Path) -> Substitutes:
                 shutil.rmtree(leftover)
             result.problems.append(f"{database.server.service} got no dump: {error}")
     skipped = [root / path for path in result.replaced]
-    for number, file in enumerate(sqlite.find(root, skipped)):
+    for number, file in enumerate(sqlite_files.find(root, skipped)):
         name, copy = str(file.relative_to(root)), folder / f"sqlite-{number}"
         try:
             if sqlite.copy_of(file, copy, is_remote=False):
                 result.replaced[name] = str(copy)
-                result.replaced |= {name + suffix: "" for suffix in sqlite.SIDE_FILES}
+                result.replaced |= {name + suffix: "" for suffix in sqlite_files.SIDE_FILES}
         except (BackupError, OSError) as error:
             result.problems.append(f"the SQLite database {name} got no consistent copy: {error}")
     return result
@@ -63,7 +63,9 @@ def _of_server(database: Database, volume: str, root: Path, folder: Path) -> Sub
     data = server.folder(root)
     with dumped(database, root, SECONDS) as dump:
         if dump.folder.stat().st_dev != folder.stat().st_dev:
-            need_space(sum(size for _path, size in sqlite.files_below(dump.folder, ())), folder)
+            need_space(
+                sum(size for _path, size in sqlite_files.files_below(dump.folder, ())), folder
+            )
         saved.mkdir(mode=0o700)
         for entry in dump.folder.iterdir():
             shutil.move(str(entry), saved)

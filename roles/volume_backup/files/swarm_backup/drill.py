@@ -7,7 +7,7 @@ import os
 import platform
 from pathlib import Path
 
-from . import sqlite
+from . import sqlite, sqlite_files
 from .capacity import (
     CapacityError,
     need_space,
@@ -29,7 +29,7 @@ DRILL_VOLUME = "swarm-backup-drill"
 
 def check_databases(root: Path) -> list[str]:
     """Return what is known of the SQLite databases. Raises BackupError if any is damaged."""
-    found, gaps, damaged = sqlite.find(root, truncated=True), [], []
+    found, gaps, damaged = sqlite_files.find(root, truncated=True), [], []
     for database in found:
         name = database.relative_to(root if root.is_dir() else root.parent)
         try:

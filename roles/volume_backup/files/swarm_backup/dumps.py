@@ -9,12 +9,11 @@ import contextlib
 import hashlib
 import json
 import os
-import sqlite3
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from . import mysql, sqlite
+from . import mysql, sqlite_files
 from .capacity import CapacityError, need_space, reserve, scratch, watched
 from .databases import Database, Recipe, Server, databases_in
 from .dialects import dialect_of
@@ -153,10 +152,7 @@ def restore(repository: Repository, snapshot: Snapshot, folder: Path, trial: boo
     """
     discard()
     root = repository.fetch(snapshot, folder)
-    for database in sqlite.find(root):
-        # A damaged database keeps its journals, and must not prevent the restore of the rest.
-        with contextlib.suppress(sqlite3.Error, OSError):
-            sqlite.settle(database)
+    sqlite_files.settle_below(root)
     if snapshot.dump:
         saved = folder / snapshot.dump.lstrip("/")
         load_saved(saved, root, snapshot.volume, repository.config["hook_timeout"], trial)

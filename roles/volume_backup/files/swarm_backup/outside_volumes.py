@@ -16,7 +16,7 @@ from http.client import HTTPException
 from pathlib import Path
 from urllib.parse import quote
 
-from . import container_layers, saved_copies, sqlite
+from . import container_layers, saved_copies, sqlite, sqlite_files
 from .capacity import need_space, scratch
 from .container_archive import ContainerFiles
 from .container_data import DISPOSABLE, TaskWrites, describe, disposable_paths, problem, remedy
@@ -167,18 +167,18 @@ def _fetch(files: ContainerFiles, copy: SavedCopy, root: Path) -> None:
         if not parent.resolve().is_relative_to(root.resolve()):
             raise BackupError(f"{entry.path} leads through a link.")
         parent.mkdir(parents=True, exist_ok=True)
-        for suffix in ("", *sqlite.JOURNALS) if entry.is_loose else ("",):
+        for suffix in ("", *sqlite_files.JOURNALS) if entry.is_loose else ("",):
             files.fetch(entry.path + suffix, parent)
 
 
 def _copy_databases(container: Json, root: Path) -> None:
     """Replace each fetched SQLite database with a consistent copy."""
-    for fetched in sqlite.find(root, truncated=True):
+    for fetched in sqlite_files.find(root, truncated=True):
         original = _on_host(container, f"/{fetched.relative_to(root)}")
         consistent = root.with_name("database")
         # The container's locks are on its overlay, and do not hold for the files below that.
         if original and sqlite.copy_of(original, consistent, is_remote=False, can_lock=False):
-            for suffix in sqlite.SIDE_FILES:
+            for suffix in sqlite_files.SIDE_FILES:
                 Path(f"{fetched}{suffix}").unlink(missing_ok=True)
             consistent.replace(fetched)
 

@@ -10,7 +10,7 @@ import os
 from collections.abc import Sequence
 from pathlib import Path
 
-from . import sqlite
+from . import sqlite, sqlite_files
 from .engine import docker
 from .system import ROOT, BackupError
 from .volumes import is_within, normal
@@ -29,7 +29,7 @@ def container_paths(name: str, root: Path) -> dict[Path, list[Path]]:
             if not above or not mount.get("RW", True):
                 continue
             file = (root / os.path.relpath(source, above)).resolve()
-            if not (file.is_file() and sqlite.find(file)):
+            if not (file.is_file() and sqlite_files.find(file)):
                 continue
             state = (docker("GET", f"/containers/{container['Id']}/json") or {}).get("State", {})
             if state.get("Pid"):
@@ -49,10 +49,10 @@ def with_journals(database: Path, inside: Sequence[Path]) -> Path:
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):
             if path.samefile(database):
                 current.append(path)
-    journaled = [path for path in current if sqlite.state(path).keys() - {""}]
+    journaled = [path for path in current if sqlite_files.state(path).keys() - {""}]
     if len(journaled) > 1:
         raise BackupError("several tasks have a journal of their own for it. Mount its folder")
     if journaled:
         return journaled[0]
-    has_own_journal = bool(sqlite.state(database).keys() - {""})
+    has_own_journal = bool(sqlite_files.state(database).keys() - {""})
     return current[0] if current and sqlite.uses_wal(database) and not has_own_journal else database

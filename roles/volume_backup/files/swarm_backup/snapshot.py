@@ -14,7 +14,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import single_files, sqlite
+from . import single_files, sqlite, sqlite_files
 from .capacity import scratch
 from .repository import Repository
 from .system import BackupError, run
@@ -58,7 +58,7 @@ class Snapshots:
 
     def take(self, *more: str, skipped: Sequence[Path] = ()) -> None:
         """`more` are further arguments, which exclude the folders `skipped`."""
-        found = sqlite.find(self.root, skipped)
+        found = sqlite_files.find(self.root, skipped)
         self.databases = len(found)
         # restic does not even read a database that is unchanged since the last snapshot.
         idle = {}
@@ -66,10 +66,10 @@ class Snapshots:
             if one == self.root or one in self.mounted_alone:
                 continue  # restic would not get its journals
             with contextlib.suppress(OSError):
-                if sqlite.last_write(files := sqlite.state(one)) < self.since:
+                if sqlite.last_write(files := sqlite_files.state(one)) < self.since:
                     idle[one] = files
         self._run([one for one in found if one not in idle], more)
-        if any(sqlite.state(one) != files for one, files in idle.items()):
+        if any(sqlite_files.state(one) != files for one, files in idle.items()):
             self._run(found, more)
 
     def _run(self, databases: Sequence[Path], more: Sequence[str]) -> None:
@@ -82,7 +82,7 @@ class Snapshots:
             excluded = [
                 f"--exclude={pattern(one)}{suffix}"
                 for one in (copies if prefix else ())
-                for suffix in sqlite.SIDE_FILES
+                for suffix in sqlite_files.SIDE_FILES
             ]
             wrapped(self.repository, prefix).run(*self.command, *more, *excluded)
 

@@ -1,4 +1,4 @@
-"""Find SQLite databases by their content, copy them consistently, and check restored ones."""
+"""Copy SQLite databases consistently, and check restored ones."""
 
 from __future__ import annotations
 
@@ -6,20 +6,15 @@ import contextlib
 import os
 import shutil
 import sqlite3
-import stat
 import time
-from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from .capacity import need_space
+from .sqlite_files import SIDE_FILES, State, connect, header_of, settle, state
 from .system import BackupError, run
 
 # The header is described in https://www.sqlite.org/fileformat2.html
-MAGIC = b"SQLite format 3\0"
 WAL_FLAG, WRITER_VERSION = slice(18, 19), slice(96, 100)
-SMALLEST_PAGE = 512
-JOURNALS = ("-wal", "-journal")
-SIDE_FILES = (*JOURNALS, "-shm")
 # The errors of a check that needs the application's functions, or the features of a newer SQLite.
 OF_APPLICATION = ("no such ", "unknown function")
 OF_NEWER_VERSION = (
@@ -31,65 +26,6 @@ OF_NEWER_VERSION = (
 )
 LOCK_WAIT, COPY_WAIT = 5, 120  # seconds
 
-State = dict[str, tuple[int, int, int, int]]
-
-
-def _header(path: Path | str) -> bytes:
-    # A service may just have put a link or a pipe in the file's place.
-    descriptor = os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
-    try:
-        return os.read(descriptor, 100)
-    finally:
-        os.close(descriptor)
-
-
-def files_below(root: Path, skipped: Sequence[Path]) -> Iterator[tuple[str, int]]:
-    """Yield the regular files with their sizes. restic reports what cannot be read."""
-    if root.is_file():
-        yield str(root), root.stat().st_size
-    elif root not in skipped:
-        folders = [str(root)]
-        while folders:
-            with contextlib.suppress(OSError), os.scandir(folders.pop()) as entries:
-                for entry in entries:
-                    try:
-                        status = entry.stat(follow_symlinks=False)
-                    except OSError:
-                        continue
-                    if stat.S_ISREG(status.st_mode):
-                        yield entry.path, status.st_size
-                    elif stat.S_ISDIR(status.st_mode) and Path(entry.path) not in skipped:
-                        folders.append(entry.path)
-
-
-def find(root: Path, skipped: Sequence[Path] = (), truncated: bool = False) -> list[Path]:
-    """Return the databases at or below `root`, outside the folders `skipped`.
-
-    A database consists of whole pages, so few files are opened, unless `truncated` ones count too.
-    """
-    found = []
-    for path, size in files_below(root, skipped):
-        if size and (truncated or not size % SMALLEST_PAGE):
-            with contextlib.suppress(OSError):
-                if _header(path).startswith(MAGIC):
-                    found.append(Path(path))
-    return sorted(found)
-
-
-def state(database: Path) -> State:
-    """Return (modified, changed, size, inode) of a database and its journals, by suffix."""
-    found = {}
-    for suffix in ("", *JOURNALS):
-        with contextlib.suppress(FileNotFoundError):
-            # Only opening a file renews its cached attributes on NFS.
-            flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
-            descriptor = os.open(f"{database}{suffix}", flags)
-            one = os.fstat(descriptor)
-            os.close(descriptor)
-            if one.st_size:
-                found[suffix] = (one.st_mtime_ns, one.st_ctime_ns, one.st_size, one.st_ino)
-    return found
-
 
 def last_write(files: State) -> float:
     """Return when one of the files was last written, in seconds since 1970."""
@@ -97,14 +33,7 @@ def last_write(files: State) -> float:
 
 
 def uses_wal(database: Path) -> bool:
-    return _header(database)[WAL_FLAG] != b"\1"
-
-
-def _connect(database: Path, mode: str) -> contextlib.closing[sqlite3.Connection]:
-    uri = f"{database.absolute().as_uri()}?mode={mode}"
-    connection = sqlite3.connect(uri, uri=True, timeout=0, isolation_level=None)
-    connection.text_factory = lambda text: text.decode(errors="replace")
-    return contextlib.closing(connection)
+    return header_of(database)[WAL_FLAG] != b"\1"
 
 
 def _copy_file(source: str, target: str) -> None:
@@ -117,7 +46,7 @@ def _copy_file(source: str, target: str) -> None:
 def _copy_locked(database: Path, copy: Path) -> None:
     """Copy within a read transaction. Without WAL, writers wait for it. Raises sqlite3.Error."""
     # A connection that may write would roll back or checkpoint the application's files.
-    with _connect(database, "ro") as source:
+    with connect(database, "ro") as source:
         source.execute("BEGIN")
         end = time.monotonic() + LOCK_WAIT
         while True:
@@ -144,7 +73,7 @@ def _copy_locked(database: Path, copy: Path) -> None:
 def _wal_header(database: Path) -> bytes:
     """A WAL only grows until it gets a new header."""
     try:
-        return _header(f"{database}-wal")[:32]
+        return header_of(f"{database}-wal")[:32]
     except FileNotFoundError:
         return b""
 
@@ -210,24 +139,10 @@ def _copy(database: Path, copy: Path, can_lock: bool) -> bool:
     return _copy_still(database, copy)
 
 
-def settle(database: Path) -> None:
-    """Apply the journals of a database that nothing uses, and remove them. Raises sqlite3.Error."""
-    if state(database).keys() - {""}:
-        with _connect(database, "rw") as connection:
-            connection.execute("PRAGMA schema_version").fetchall()
-            with contextlib.suppress(sqlite3.Error):  # this needs a schema that it can read
-                connection.execute("PRAGMA synchronous = OFF")
-    # SQLite removes a WAL once it has applied it. A journal that remains now is not a hot one.
-    if "-wal" in state(database):
-        raise sqlite3.OperationalError("its WAL cannot be applied")
-    for suffix in SIDE_FILES:
-        Path(f"{database}{suffix}").unlink(missing_ok=True)
-
-
 def _first_fault(database: Path, pragma: str) -> str:
     """Return what a check finds or why it fails, or "" for an intact database."""
     try:
-        with _connect(database, "rw") as connection:
+        with connect(database, "rw") as connection:
             # A constraint may depend on the time, or on the application's functions.
             connection.execute("PRAGMA ignore_check_constraints = ON")
             [(result,)] = connection.execute(f"PRAGMA {pragma}(1)").fetchall()
@@ -238,7 +153,7 @@ def _first_fault(database: Path, pragma: str) -> str:
 
 def check(database: Path) -> str:
     """Check the integrity. Return why the check is incomplete, or "". Raises BackupError."""
-    writer = int.from_bytes(_header(database)[WRITER_VERSION], "big")
+    writer = int.from_bytes(header_of(database)[WRITER_VERSION], "big")
     is_newer = (writer // 10**6, writer // 1000 % 1000) > sqlite3.sqlite_version_info[:2]
     excuses = (*OF_APPLICATION, *(OF_NEWER_VERSION if is_newer else ()))
     if not (fault := _first_fault(database, "integrity_check")):

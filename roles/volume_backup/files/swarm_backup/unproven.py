@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from . import database_headers, sqlite
+from . import database_headers, sqlite_files
 from .database_headers import LIKELY_NAME
 from .system import STATE
 
@@ -38,7 +38,7 @@ class Unproven:
 def databases_below(root: Path, skipped: Sequence[Path] = ()) -> dict[Path, str]:
     """Return the kind of each database at or below `root`, by its file or folder."""
     kinds = {}
-    for path, size in sqlite.files_below(root, skipped):
+    for path, size in sqlite_files.files_below(root, skipped):
         name = os.path.basename(path)
         if not (size and (size % PAGE == 0 or LIKELY_NAME.search(name))):
             continue
@@ -56,7 +56,7 @@ def fingerprint(places: Collection[Path]) -> int:
     """Return a number that changes with each write to the files at or below these places."""
     total = 0
     for place in places:
-        for path, size in sqlite.files_below(place, ()):
+        for path, size in sqlite_files.files_below(place, ()):
             with contextlib.suppress(OSError):
                 total += hash((path, size, os.lstat(path).st_ctime_ns))
     return total

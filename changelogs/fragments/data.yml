@@ -1,0 +1,8 @@
+---
+bugfixes:
+  - >-
+    Backups - ``volume download`` and ``volume restore-file`` gave a SQLite database without the commits in its WAL, and
+    without rolling back its journal. The snapshots are complete. Delete such a download, and get it again.
+  - >-
+    Backups - ``volume restore-file`` sets the ``-wal``, ``-shm`` and ``-journal`` files of a deleted SQLite database aside,
+    and restores none of them beside an existing one.

@@ -1,0 +1,1 @@
+../../../../plugins/module_utils/backup/sqlite_files.py
