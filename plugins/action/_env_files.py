@@ -105,9 +105,7 @@ class ActionModule(ControllerAction):
         if operation is Operation.UNSET:
             return self._store(values.unset(request.names, key))
         if operation is Operation.IMPORT:
-            edits = self._edits(request.names, key)
-            names = [name for names in edits.values() for name in names]
-            return self._store(values.imported(self._vault.imported(edits), names))
+            return self._import(self._edits(request.names, key), is_named=bool(request.names))
         if operation is Operation.IGNORE:
             return self._ignore(self._edits(request.names, key))
         if request.before not in (None, values.text(key)):
@@ -119,12 +117,25 @@ class ActionModule(ControllerAction):
         local = self._vault.local_files()
         if local.problems:
             raise ValueError("\n".join(local.problems))
+        if not self._task.check_mode:
+            local.remember(local.edits())
         edits = {
             key: [name for name in changed if name in names or not names]
             for key, changed in (local.differences() if names else local.edits()).items()
             if only in ("", key)
         }
         return {key: changed for key, changed in edits.items() if changed}
+
+    def _import(self, edits: Edits, is_named: bool) -> Response:
+        names = [name for names in edits.values() for name in names]
+        response = self._store(self._values.imported(self._vault.imported(edits), names))
+        if not (edits or is_named):
+            response.lines.extend(
+                f"The disk has its own {describe(key, own)}. `env import` takes such a value only "
+                "if you name it."
+                for key, own in self._vault.local_files().differences().items()
+            )
+        return response
 
     def _ignore(self, edits: Edits) -> Response:
         vault, is_dry = self._vault, self._task.check_mode

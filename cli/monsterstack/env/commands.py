@@ -136,7 +136,8 @@ def unset_values(**params: Any) -> None:
 def import_values(**params: Any) -> None:
     """Gives production the edits of the env files on the disk.
 
-    Without a NAME, it takes each edit that a release would ask about.
+    Without a NAME, it takes each edit that a release would ask about. A placeholder or an
+    example's value never replaces a secret.
     """
     _send_names(Operation.IMPORT, params)
 

@@ -72,6 +72,7 @@ def test_one_dry_run_names_every_step(server, shop):
     in_web(server, f"mkdir -p /app/media && echo picture >{LOOSE}")
     shop.write("page.txt", "edition-2\n")
     shop.edit("compose.yml", "    ALLOWED_HOSTS:", "    MODE: live\n    ALLOWED_HOSTS:")
+    shop.succeed("env", "ignore", "--stack", "shop")  # the first comparison finds no edit
     shop.edit(".env", "SECRET_KEY=", "SECRET_KEY=laptop")
     run = shop.change_nothing("apply", "--dry-run", code=2)
     assert [step for step in STEPS if step not in run.errors] == [], run.output

@@ -3,7 +3,8 @@
 """Find the edits of a clone's env files that may be meant for production.
 
 The vault has production's values, and the disk has the laptop's. Each clone remembers how the two
-last compared, so that a change in the vault never looks like an edit on the disk.
+last compared, so that a change in the vault never looks like an edit on the disk. A clone's first
+file is no edit, and neither is a copy of the example or an emptied file.
 """
 
 from __future__ import annotations
@@ -19,9 +20,12 @@ from pathlib import Path
 from ...module_utils.engine import private_files
 from ...module_utils.model.findings import Finding, error
 from ..stackfile import env_files, env_text
+from ..stackfile.env_examples import example_of
 from ..stackfile.env_files import EnvFile, Stored
 from ..stackfile.env_text import Format
 from ..stackfile.selection import bytes_of
+from . import stand_ins
+from .stand_ins import Written
 
 RULE = "env-vault"
 # Ansible skips this folder of the inventory, and builds leave group_vars out.
@@ -44,15 +48,24 @@ def digests(key: str, content: bytes, kind: Format) -> dict[str, str]:
 
     Raises ValueError.
     """
+    return _hashed(_values(key, content, kind))
+
+
+def _values(key: str, content: bytes, kind: Format) -> Written:
     if not kind.has_variables:
-        return {key: hashlib.sha256(content).hexdigest()}
+        return {key: content}
     text = env_files.decoded(content, key)
     try:
-        values = env_text.templates(text, kind)
+        return env_text.templates(text, kind)
     except ValueError as problem:
         raise ValueError(f"{key}: {problem}.") from None
+
+
+def _hashed(values: Written) -> dict[str, str]:
     return {
-        name: hashlib.sha256(json.dumps([name, value]).encode()).hexdigest()
+        name: hashlib.sha256(
+            value if isinstance(value, bytes) else json.dumps([name, value]).encode()
+        ).hexdigest()
         for name, value in values.items()
     }
 
@@ -62,16 +75,13 @@ def differing(first: Digests, second: Digests) -> list[str]:
 
 
 def edited(
-    disk: Digests, production: Digests, baseline: Baseline | None, separate: Collection[str]
+    disk: Digests, production: Digests, baseline: Baseline, separate: Collection[str]
 ) -> list[str]:
     """Return the values that were added on the disk, or that have left production's value.
 
     A new difference that no edit explains counts too, unless the vault lists it as `separate`.
     """
-    names = differing(disk, production)
-    if baseline is None:
-        return [name for name in names if name not in separate]
-    before = baseline.digests
+    names, before = differing(disk, production), baseline.digests
     own = {name for name in baseline.own if before.get(name) not in (None, production.get(name))}
     changed = {name for name in differing(disk, before) if name not in own}
     return [name for name in names if name in changed or name not in (*baseline.own, *separate)]
@@ -84,6 +94,20 @@ def next_baseline(disk: Digests, production: Digests, unanswered: Collection[str
     return Baseline(seen, [name for name in differing(disk, production) if name not in unanswered])
 
 
+@dataclass(frozen=True)
+class _Compared:
+    """A file on the disk, production's copy, and the example beside the file, if it has one.
+
+    `stand_ins` are the live secrets for which the disk has only a stand-in.
+    """
+
+    disk: Digests
+    production: Digests
+    example_key: str
+    example: Digests
+    stand_ins: list[str]
+
+
 class LocalFiles:
     """The files on the disk that have a copy in the vault. A missing file has no edits.
 
@@ -94,43 +118,89 @@ class LocalFiles:
         self, inventory: Path, stack: str, files: Iterable[EnvFile], stored: Stored
     ) -> None:
         self._path, self._stored = inventory / FOLDER / f"{stack}.json", stored
-        self._compared: dict[str, tuple[Digests, Digests]] = {}
+        self._compared: dict[str, _Compared] = {}
         self.problems: list[str] = []
         for file in files:
             if not (stored.has(file.path) and os.path.isfile(file.path)):
                 continue
             key = stored.key(file.path)
             try:
-                disk = digests(key, bytes_of(file.path), file.format)
+                disk = _values(key, bytes_of(file.path), file.format)
             except (OSError, ValueError) as problem:
                 self.problems.append(str(problem))
                 continue
+            example, offered = example_of(file.path), {}
+            with suppress(OSError, ValueError):  # an example need not be valid
+                offered = _values(key, bytes_of(example), file.format) if example else {}
             with suppress(ValueError):  # the stack's reader reports an invalid text in the vault
-                self._compared[key] = disk, digests(key, stored.read(file.path), file.format)
+                live = _values(key, stored.read(file.path), file.format)
+                self._compared[key] = _Compared(
+                    _hashed(disk),
+                    _hashed(live),
+                    stored.key(example) if example else "",
+                    _hashed(offered),
+                    stand_ins.found(disk, live, offered),
+                )
 
     def differences(self) -> dict[str, list[str]]:
-        names = {key: differing(*both) for key, both in self._compared.items()}
+        names = {key: differing(one.disk, one.production) for key, one in self._compared.items()}
         return {key: names[key] for key in names if names[key]}
+
+    def stand_ins(self, key: str) -> list[str]:
+        """Return the live secrets for which a file has a placeholder, or its example's value."""
+        return self._compared[key].stand_ins
 
     def edits(self) -> dict[str, list[str]]:
         """Return the edits for which nobody has said whether production gets them."""
-        baselines, root, edits = self._baselines(), self._stored.root, {}
-        for key, (disk, production) in self._compared.items():
-            separate = self._stored.notes.separate.get(key, [])
-            names = edited(disk, production, baselines.get(key), separate)
-            # Git brings a colleague's edit of a committed file, and the vault has their answer.
-            if set(names) & set(separate) and not env_files.is_kept_from_git(root / key, root):
-                names = [name for name in names if name not in separate]
-            edits[key] = names
+        baselines = self._baselines()
+        edits = {key: self._edits(key, baselines) for key in self.differences()}
         return {key: names for key, names in edits.items() if names}
+
+    def passed_over(self) -> dict[str, list[str]]:
+        """Return the differences that are new on the disk, and that count as no edit."""
+        baselines, edits, found = self._baselines(), self.edits(), {}
+        for key in self.differences():
+            file, separate = self._compared[key], self._stored.notes.separate.get(key, [])
+            baseline = baselines.get(key, Baseline(dict(file.disk), []))
+            names = edited(file.disk, file.production, baseline, separate)
+            found[key] = [name for name in names if name not in edits.get(key, ())]
+        return {key: names for key, names in found.items() if names}
+
+    def _edits(self, key: str, baselines: Mapping[str, Baseline]) -> list[str]:
+        file, notes, root = self._compared[key], self._stored.notes, self._stored.root
+        separate, baseline = notes.separate.get(key, []), baselines.get(key)
+        before = baseline.digests if baseline else {}
+        names = edited(
+            file.disk, file.production, baseline or Baseline(dict(file.disk), []), separate
+        )
+        names = [name for name in names if name not in file.stand_ins]
+        if not (names and file.disk):
+            return []
+        added = [name for name in names if name not in file.production]
+        # Somebody who keeps a file equal to its example edits the two together.
+        seen_example = baselines.get(file.example_key, Baseline(dict(file.example), []))
+        if file.disk == file.example and before != seen_example.digests:
+            return []
+        if not env_files.is_kept_from_git(root / key, root):
+            # Git brings a colleague's edit of a committed file, and the vault has their answer.
+            return [name for name in names if name not in separate]
+        if baseline is None:  # the clone's first file has the laptop's values
+            return added if key in notes.partial or not file.production else []
+        if before.keys().isdisjoint(file.disk):  # the file was emptied, and begun anew
+            return added
+        has_new_stand_in = not set(file.stand_ins).isdisjoint(differing(file.disk, before))
+        if file.example and has_new_stand_in:  # the example was copied again, and then edited
+            return [name for name in names if file.disk.get(name) != file.example.get(name)]
+        return names
 
     def remember(self, unanswered: Edits) -> None:
         """Write the baselines, of which git ignores all. Raises OSError."""
         before = self._baselines()
-        baselines = before | {
-            key: next_baseline(disk, production, unanswered.get(key, ()))
-            for key, (disk, production) in self._compared.items()
-        }
+        baselines = dict(before)
+        for key, file in self._compared.items():
+            baselines[key] = next_baseline(file.disk, file.production, unanswered.get(key, ()))
+            if file.example_key and not unanswered.get(key):
+                baselines[file.example_key] = Baseline(dict(file.example), [])
         if baselines == before:
             return
         self._path.parent.mkdir(parents=True, exist_ok=True)

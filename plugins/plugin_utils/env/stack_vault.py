@@ -45,7 +45,15 @@ class StackVault:
         return LocalFiles(self.inventory, self.stack, files, self.stored)
 
     def imported(self, edits: Edits) -> dict[str, str]:
-        """Return the vault's texts with these edits from the disk."""
+        """Return the vault's texts with these edits from the disk. No secret gets a stand-in."""
+        local = self.local_files()
+        for key, names in edits.items():
+            if rejected := [name for name in names if name in local.stand_ins(key)]:
+                raise ValueError(
+                    f"{local_edits.describe(key, rejected)}: the disk has a placeholder, an "
+                    "example's value or none, and production has a secret. Nothing was imported. "
+                    "To replace that secret on purpose, use `monsterstack env set`."
+                )
         files = {self.stored.key(file.path): file for file in self.files}
         return {key: local_edits.imported(files[key], self.stored, edits[key]) for key in edits}
 
@@ -65,7 +73,12 @@ class StackVault:
                 names = [*separate.get(key, ()), *(ignored or {}).get(key, ())]
                 separate[key] = [name for name in names if name in on_disk.get(key, ())]
         separate = {key: sorted(set(names)) for key, names in separate.items() if names}
-        return replace(after, notes=Notes({} if self.is_instance else separate, sorted(removed)))
+        if self.is_instance:
+            return replace(after, notes=Notes(removed=sorted(removed)))
+        begun = {key for key in texts if not stored.is_file(stored.root / key)}
+        seen = {key for key in (*texts, *(ignored or ())) if os.path.isfile(stored.root / key)}
+        partial = sorted({*stored.notes.partial, *begun} - seen)
+        return replace(after, notes=Notes(separate, sorted(removed), partial))
 
     def store(self, texts: Mapping[str, str], ignored: Edits | None = None) -> Stored:
         """Write what `changed` returns, and return it. No env file on the disk changes."""

@@ -24,6 +24,7 @@ from .context import Context, Stacks
 from .skip_checks import is_return, skip_checks
 
 QUESTION = "{} has changed on the disk. Does production get that change? [yes/no]"
+KEPT = "The disk has its own {}, and {} keeps its values."
 ANSWERS = {"y": True, "yes": True, "n": False, "no": False}
 # These operations release the working tree; site.yml has no name.
 RELEASES = ("", "rolling_update")
@@ -43,6 +44,8 @@ def settled(display: Display, context: Context) -> tuple[Stacks, list[Finding]]:
         try:
             local = vault.local_files()
             edits = local.edits()
+            for key, names in () if lints else local.passed_over().items():
+                printing.say(display, KEPT.format(local_edits.describe(key, names), vault.stack))
             if not is_dry:
                 with suppress(OSError):  # a read-only clone keeps its earlier baseline
                     local.remember(edits)

@@ -44,11 +44,13 @@ class Notes:
     """NAME_env_notes: what all clones must know about the changes to the vault's texts.
 
     `separate` has, by file, the variables that a copy on a disk may have with another value.
-    `removed` are the variables that a user has taken out on purpose.
+    `removed` are the variables that a user has taken out on purpose. The `partial` files were begun
+    in a clone that lacked them, so another clone may have the rest.
     """
 
     separate: dict[str, list[str]] = field(default_factory=dict)
     removed: list[str] = field(default_factory=list)
+    partial: list[str] = field(default_factory=list)
 
     @classmethod
     def of(cls, given: object) -> Notes:
@@ -57,6 +59,7 @@ class Notes:
         return cls(
             {str(key): list(map(str, as_list(names))) for key, names in separate},
             list(map(str, as_list(notes.get("removed")))),
+            list(map(str, as_list(notes.get("partial")))),
         )
 
 

@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shutil
 import subprocess
 import time
 
@@ -13,6 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold.compos
     SETTINGS,
 )
 from tests.unit.cli.test_terminal import in_terminal
+from tests.unit.records.test_source import git
 from tests.unit.scaffold.test_addition import rendered, run
 from tests.unit.scaffold.test_compose_project import CLONE, COMMAND, plan, write
 
@@ -123,6 +125,26 @@ def test_an_edit_on_the_disk_is_rejected_until_a_printed_command_answers(tmp_pat
         assert value not in done.stdout
         run(tmp_path, *re.findall("`monsterstack (.*?)`", done.stdout)[choice].split())
     assert rendered(tmp_path, "blog")["environment"]["API_KEY"] == "rotated"
+
+
+def test_a_new_clone_with_the_examples_values_changes_nothing_in_production(tmp_path):
+    live = {
+        "DB_PASSWORD": "Zk3j9s8d7f6g5h4",
+        "SECRET_KEY": "a8f7d6s5a4f3d2s1",
+        "SMTP_HOST": "a.net",
+    }
+    example = "DB_PASSWORD=changeme\nSECRET_KEY=changeme\n"
+    (first := tmp_path / "first").mkdir()
+    (first / ".env.example").write_text(example)
+    initialised(first, "".join(f"{name}={value}\n" for name, value in live.items()))
+    for words in (["init"], ["add", "--all"], ["commit", "-m", "Init"], ["clone", ".", "../new"]):
+        git(first, *words)
+    shutil.copy(first / ".vault-password", clone := tmp_path / "new")
+    (clone / ".env").write_text(example)
+    assert "Nothing changes" in run(clone, "env", "import")
+    named = attempt(clone, "env", "import", "SECRET_KEY")
+    assert (named.returncode, "placeholder" in named.stdout) == (1, True), named.stdout
+    assert rendered(clone, "blog")["environment"] == live
 
 
 @pytest.mark.parametrize(("answer", "released"), [("yes", "rotated"), ("no", OLD)])
