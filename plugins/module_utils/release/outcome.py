@@ -12,6 +12,7 @@ from typing import Any, TypedDict
 from ..engine.transient import is_rejection
 from ..model.codec import decode
 from ..model.redaction import docker_error
+from ..rollout import page_findings
 from ..rollout.convergence import Verdict
 from ..rollout.route_result import BROKEN, Effect, RouteResult
 from ..rollout.spread import Before
@@ -123,11 +124,14 @@ class ReleaseOutcome:
         elif plan.verify.canary_timeout:
             remarks = [f"canary good: {canary['why']}"]
         remarks += _route_lines(routes, Effect.WARNING, "Warning: ")
+        browsed = page_findings.lines(decode(RouteResult, route) for route in routes)
 
         failure: list[str] = []
         if verdict is not Verdict.CONVERGED:
-            failure = [_headline(plan, what or verdict.value), *details, *convergence["report"]]
+            headline = _headline(plan, what or verdict.value)
+            failure = [headline, *details, *browsed, *convergence["report"]]
         else:
+            remarks += browsed
             if ill := convergence["ill_before"]:
                 failure += [
                     "It did not change these services, which were unhealthy or lost their node:",
