@@ -23,7 +23,7 @@
     - name: Read the swarm from every manager
       monsterstack.swarm._swarm_info:
         drift: true
-        routes: {ca: "{{ lookup('monsterstack.swarm._edge_trust') }}"}
+        routes: {ca: "{{ lookup('monsterstack.swarm._edge_trust') }}", observe: true}
         neighbours: true
         topology: true
       register: __swarm_status

@@ -93,6 +93,7 @@ class ActionModule(ControllerAction):
             },
             preflight=[Finding.from_json(data) for data in args["preflight"]],
             stacks=listed_names(task_vars, self._templar),
+            accepts_debug_page=task_vars.get("__preflight_report", {}).get("debug_pages", {}),
             wants_encryption=flag(hostvars[hosts[0].name], "swarm_encryption", True),
             declines_backups=flag(hostvars[hosts[0].name], DECLINED),
         )

@@ -24,6 +24,7 @@ from ..module_utils.model.registries import check_own_registry
 from ..module_utils.nodes.plan import make_plan
 from ..module_utils.nodes.plan_types import Wishes, inventory_hosts
 from ..module_utils.results import notifications
+from ..module_utils.rollout.route_verdict import DEBUG_RULE
 from ..module_utils.stackfile import private_ports
 from ..plugin_utils import _compat
 from ..plugin_utils.images import controller_secrets
@@ -69,6 +70,7 @@ class ActionModule(_preflight_steps.ActionModule, _work_plan.ActionModule):
         self._findings: list[Finding] = []
         self._fits: dict[str, Any] = {}
         self._images: list[newer_images.KeptImage] = []
+        self._debug_pages: dict[str, bool] = {}
         self._unusable: set[str] = set()
         self._passes(self._release_settings)
         for name, step in self._steps().items():
@@ -81,7 +83,12 @@ class ActionModule(_preflight_steps.ActionModule, _work_plan.ActionModule):
             if name == "inventory":
                 self._for_each_stack(self._updates)
         findings = [finding.to_json() for finding in dict.fromkeys(self._findings)]
-        return {"changed": False, "findings": findings, "images": list(map(asdict, self._images))}
+        return {
+            "changed": False,
+            "findings": findings,
+            "images": list(map(asdict, self._images)),
+            "debug_pages": self._debug_pages,
+        }
 
     def _for_each_stack(self, step: Callable[[], None]) -> None:
         whole = self._context
@@ -136,6 +143,7 @@ class ActionModule(_preflight_steps.ActionModule, _work_plan.ActionModule):
         """Report the updates that site.yml would name in the stack's summary, and open ports."""
         context, inputs = self._context, self._context.inputs
         stack = inputs["name"]
+        self._debug_pages[stack] = DEBUG_RULE in (context.stack.lint.get("ignore") or ())
         secrets = controller_secrets.paths(context.run)
         self._findings += build_contexts.check(inputs["build"], inputs["folder"], secrets)
         facts = [context.hosts.facts(name) for name in context.run.nodes]

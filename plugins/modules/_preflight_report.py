@@ -18,6 +18,10 @@ extends_documentation_fragment:
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
+debug_pages:
+  description: Whether each stack's definition.yml accepts a debug page.
+  returned: always
+  type: dict
 images:
   description: The images that stacks keep until a pull, each with its C(reference) and C(digest).
   returned: always

@@ -34,6 +34,10 @@ options:
         description: Certificates to trust besides those of the host, as PEM text.
         type: str
         default: ''
+      observe:
+        description: Whether to look for debug pages and host filters, and to browse private sites.
+        type: bool
+        default: false
   topology:
     description: Whether to return C(topology).
     type: bool
@@ -51,7 +55,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.diagnostics import disks, drift, status, topology
-from ..module_utils.edge import route_status, served_certificates
+from ..module_utils.edge import route_status, served_certificates, site_check
 from ..module_utils.engine import host, lock
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.frames import demultiplex
@@ -146,7 +150,9 @@ def read_routes(module: AnsibleModule, services: Iterable[Mapping[str, Any]]) ->
     try:
         engine = Engine(module.params["docker_host"], timeout=12)
         wanted = {service["full_name"] for service in services if service["desired"]}
-        found = route_status.request_all(engine, module.params["routes"]["ca"], wanted)
+        given = module.params["routes"]
+        request = site_check.observe_all if given["observe"] else route_status.request_all
+        found = request(engine, given["ca"], wanted)
     except EngineError as error:
         module.warn(f"The routes were not requested: {error}")
         return {}
@@ -158,7 +164,13 @@ def main() -> None:
         argument_spec={
             "drift": {"type": "bool", "default": False},
             "neighbours": {"type": "bool", "default": False},
-            "routes": {"type": "dict", "options": {"ca": {"type": "str", "default": ""}}},
+            "routes": {
+                "type": "dict",
+                "options": {
+                    "ca": {"type": "str", "default": ""},
+                    "observe": {"type": "bool", "default": False},
+                },
+            },
             "topology": {"type": "bool", "default": False},
             **ENGINE_OPTIONS,
         },

@@ -94,6 +94,18 @@ options:
         type: bool
         default: false
         version_added: 2.0.0
+      is_first:
+        description:
+          - Whether the stack has no good release. Such a site fails if it responds only with 400.
+          - A first release and a private site get a browser's look, which submits an empty form.
+        type: bool
+        default: false
+        version_added: 2.1.0
+      ports:
+        description: C(SERVICE:PORT) by each port that the Compose file publishes on a laptop.
+        type: dict
+        default: {}
+        version_added: 2.1.0
       ca:
         description: Certificates to trust besides those of the host, as PEM text.
         type: str
@@ -156,7 +168,7 @@ ports:
 routes:
   description:
     - The last response of each route, with C(url), C(service), C(state), C(status),
-      C(certificate), C(effect) and C(message).
+      C(certificate), C(effect), C(message), and a browser's C(findings).
     - Empty if a service has not converged, unless a route has failed the release.
   returned: with O(routes)
   type: list
@@ -277,6 +289,7 @@ from contextlib import ExitStack, closing
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.edge.browser import Browser
 from ..module_utils.edge.observer import Observer
 from ..module_utils.edge.page_client import PageClient
 from ..module_utils.edge.route_watch import Release, RouteWatch
@@ -323,6 +336,7 @@ def start_route_watch(module: AnsibleModule, engine: Engine, exits: ExitStack) -
         params["patience"],
         given["is_return"],
         given["accepts_debug_page"],
+        given["is_first"],
     )
     client = exits.enter_context(closing(PageClient(engine, given["ca"])))
     observer = exits.enter_context(closing(Observer(engine, given["ca"])))
@@ -347,6 +361,8 @@ def main() -> None:
                     "before": {"type": "list", "elements": "dict", "default": []},
                     "is_return": {"type": "bool", "default": False},
                     "accepts_debug_page": {"type": "bool", "default": False},
+                    "is_first": {"type": "bool", "default": False},
+                    "ports": {"type": "dict", "default": {}},
                     "ca": {"type": "str", "default": ""},
                 },
             },
@@ -364,6 +380,9 @@ def main() -> None:
             timeout, keep = time_limit(module, engine), Renewal(engine, params["lock_owner"]).keep
             wait = Wait(engine, watch, timeout, keep, params["ill_before"], routes, params["logs"])
             report = wait.run()
+            if routes:
+                browser = Browser(engine, params["routes"]["ca"], params["routes"]["ports"])
+                routes.browse(exits.enter_context(closing(browser)), keep)
     except (EngineError, LockLostError) as error:
         module.fail_json(msg=f"no verdict on the stack {watch.stack}: {error}")
     returned = report.to_json() | ({"routes": list(map(encode, routes.results))} if routes else {})

@@ -19,7 +19,7 @@ from ..jobs import report as scheduled_jobs
 from ..model.check_names import named, skipped
 from ..model.findings import Finding, Level
 from ..release import encryption
-from . import drift, from_preflight, missing_stacks, support
+from . import drift, failed_releases, from_preflight, missing_stacks, private_sites, support
 from .doctor_case import Case, Explained
 from .doctor_credentials import check_certificates, check_edge, check_logins
 from .doctor_discovery import check_discovery
@@ -57,6 +57,8 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
         *named("cluster-state", check_cluster(case, explained)),
         *named("shared-storage", check_storage(case)),
         *named("stack-missing", missing_stacks.findings(case.stacks, case.status)),
+        *named("release-failed", failed_releases.findings(case.status)),
+        *named("site-private", private_sites.findings(facts.values())),
         *named("service-tasks", check_services(case, explained)),
         *named("service-drift", drift.findings(case.status.get("drift") or [])),
         *named("service-discovery", check_discovery(case, explained)),
@@ -65,7 +67,7 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
         *named("routing-mesh", check_published(case, explained)),
         *named("cluster-certificates", check_certificates(case, explained)),
         *named("edge-certificates", check_edge(case, explained)),
-        *named("route-response", route_status.findings(case.status)),
+        *named("route-response", route_status.findings(case.status, case.accepts_debug_page)),
         *named("virtual-ip", check_virtual_ips(case)),
         *named("registry-login", check_logins(case)),
         *named("node-disk", check_capacity(case)),

@@ -54,6 +54,7 @@ class Case:
     postgres: Sequence[Finding] = ()
     newer_images: Sequence[Finding] = ()
     stacks: Sequence[str] = ()  # the inventory's list
+    accepts_debug_page: Mapping[str, bool] = field(default_factory=dict)  # by listed stack
     container_data: Sequence[Finding] = ()
     wants_encryption: bool = True  # the inventory's swarm_encryption
     declines_backups: bool = False

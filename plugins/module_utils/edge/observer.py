@@ -6,12 +6,14 @@ from __future__ import annotations
 
 import http.client
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import replace
 
 from ..engine.client import EngineError
 from ..model.route_targets import Route
 from ..rollout import route_marks
 from ..rollout.route_result import WORKING, DebugPage, RouteResult, State
+from ..rollout.route_verdict import STARTING
 from .page_client import PageClient
 from .route_requests import BROKEN, NoPathError, Response, Send, admitted
 from .route_site import Site
@@ -50,16 +52,23 @@ class Observer(PageClient):
                 result = _with_host_filter(self._behind(route, proxy[0]), route, result)
         except (NoPathError, EngineError, *BROKEN) as error:
             if result.state is State.OK:
-                # An error of http.client may quote what the service has sent.
-                why = "its response is not HTTP" if isinstance(error, BROKEN[1]) else error
-                detail = f"a request for a debug page or a host filter failed: {why}"
+                detail = f"a request for a debug page or a host filter failed: {reason(error)}"
                 result = replace(result, state=State.UNCHECKED, detail=detail)
         return result if is_public else replace(result, debug_page=None)
 
 
+def reason(error: Exception) -> str:
+    """Return why a request failed. An error of http.client may quote what the service has sent."""
+    return "its response is not HTTP" if isinstance(error, BROKEN[1]) else str(error)
+
+
 def _debug_page(send: Send, route: Route) -> DebugPage | None:
+    """Raises ConnectionError if a proxy responds in place of the application."""
     response = send(f"{route.url.rstrip('/')}/{route_marks.MISSING}", {})
-    return route_marks.debug_page(response.status, response.body)
+    page = route_marks.debug_page(response.status, response.body)
+    if not page and response.status in STARTING and not response.lacks_route:
+        raise ConnectionError(f"the response was {response.status}")
+    return page
 
 
 def _with_host_filter(send: Send, route: Route, result: RouteResult) -> RouteResult:
@@ -68,5 +77,6 @@ def _with_host_filter(send: Send, route: Route, result: RouteResult) -> RouteRes
     if not route_marks.filters_host(send(route.url, {}).status, send(local.url, {}).status):
         return result
     # The filter may hide a debug page, which the remedy for the filter alone would publish.
-    page = result.debug_page or _debug_page(send, local)
-    return replace(result, filters_host=True, debug_page=page)
+    with suppress(*BROKEN):
+        result = replace(result, debug_page=result.debug_page or _debug_page(send, local))
+    return replace(result, filters_host=True)

@@ -15,11 +15,11 @@ from ..rollout import route_page
 from ..rollout.route_result import RouteResult
 from .route_requests import BROKEN, Client, Response
 
-PAGE_BYTES, PAGE_SECONDS = 256 * 2**10, 2.0  # a page may be large, or never end
-
 
 class PageClient(Client):
     """A Client whose results have `wrong_origin`."""
+
+    page_bytes, page_seconds = 256 * 2**10, 2.0  # a page may be large, or never end
 
     def _is_read(self, response: http.client.HTTPResponse) -> bool:
         return response.status == 200 and "html" in response.headers.get("Content-Type", "").lower()
@@ -28,14 +28,14 @@ class PageClient(Client):
         """Read the start of an HTML page. One that breaks off has still responded."""
         if not self._is_read(response):
             return super()._read_page(response, sock)
-        page, end = b"", time.monotonic() + PAGE_SECONDS
+        page, end = bytearray(), time.monotonic() + self.page_seconds
         with suppress(*BROKEN):
-            while len(page) < PAGE_BYTES and (left := end - time.monotonic()) > 0:
+            while len(page) < self.page_bytes and (left := end - time.monotonic()) > 0:
                 sock.settimeout(left)
-                if not (piece := response.read1(PAGE_BYTES - len(page))):
+                if not (piece := response.read1(self.page_bytes - len(page))):
                     break
                 page += piece
-        return page
+        return bytes(page)
 
     def _inspected(
         self, result: RouteResult, route: Route, url: str, response: Response
@@ -50,5 +50,5 @@ class PageClient(Client):
             origin, kind = route_page.wrong_in_page(page, url, route.port, names)
         if result.wrong_origin or not origin:
             return result
-        setting = route_page.trust_setting(response.headers, response.cookies)
+        setting = next(iter(route_page.trust_settings(response.headers, response.cookies)), "")
         return replace(result, wrong_origin=origin, wrong_in=kind, trust_setting=setting)

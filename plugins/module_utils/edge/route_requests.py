@@ -220,7 +220,12 @@ class Client:
         return partial(self.send_behind, route, client)
 
     def send_behind(
-        self, route: Route, client: str, url: str, headers: Mapping[str, str]
+        self,
+        route: Route,
+        client: str,
+        url: str,
+        headers: Mapping[str, str],
+        body: bytes | None = None,
     ) -> Response:
         """Send a request to the route's backend, as the proxy would. Raises what BROKEN lists."""
         backend, parts = urlsplit(route.backend), urlsplit(url)
@@ -239,7 +244,7 @@ class Client:
             url = parts._replace(path=f"/{path}").geturl()
         headers = {**headers, **{f"X-Forwarded-{key}": text for key, text in forwarded.items()}}
         sock = self._blind.wrap_socket(sock) if is_secure else sock
-        return self._exchange(sock, url, headers, is_grpc=False)
+        return self._exchange(sock, url, headers, False, body)
 
     def _greet(self, sock: socket.socket) -> Response:
         """Open an HTTP/2 connection. Python has no client for it, so the first frame must do."""
@@ -251,7 +256,12 @@ class Client:
         return Response(200)
 
     def _exchange(
-        self, sock: socket.socket, url: str, more: Mapping[str, str], is_grpc: bool
+        self,
+        sock: socket.socket,
+        url: str,
+        more: Mapping[str, str],
+        is_grpc: bool,
+        body: bytes | None = None,
     ) -> Response:
         parts = urlsplit(url)
         headers = {**HEADERS, **more, "Host": in_url(parts.hostname or "")}
@@ -265,7 +275,7 @@ class Client:
                 path = f"{target.rstrip('/')}/{GRPC_METHOD}"
                 connection.request("POST", path, GRPC_BODY, headers)
             else:
-                connection.request("GET", target, headers=headers)
+                connection.request("GET" if body is None else "POST", target, body, headers)
             with connection.getresponse() as response:
                 return Response(
                     response.status,

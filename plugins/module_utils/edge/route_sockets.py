@@ -36,21 +36,29 @@ def explained(
 
 def listening_problem(engine: Engine, tasks: Sequence[Api], port: int) -> str:
     """Return why others cannot connect to the port of a task on this host, or ""."""
-    for task in tasks if port else ():
+    sockets = sockets_of(engine, tasks) if port else None
+    return "" if sockets is None else socket_problem(sockets, port)
+
+
+def sockets_of(engine: Engine, tasks: Sequence[Api]) -> list[tuple[int, str]] | None:
+    """Return the listening (port, address) of a task on this host, or None if none runs here."""
+    for task in tasks:
         container = (task["Status"].get("ContainerStatus") or {}).get("ContainerID")
         with suppress(EngineError, OSError):
             if pid := container and process_of(engine, container):
                 tables = [path.read_text("ascii") for path in Path(f"/proc/{pid}/net").glob("tcp*")]
                 sockets = [one[:2] for table in tables for one in parse_sockets(table, "tcp")]
-                return socket_problem(sockets, port) if tables else ""
-    return ""
+                return sockets if tables else None
+    return None
+
+
+def is_loopback(address: str) -> bool:
+    return address.startswith(("127.", "::ffff:127.")) or address == "::1"
 
 
 def socket_problem(sockets: Collection[tuple[int, str]], port: int) -> str:
     """Return why none of the listening (port, address) is `port` for others, or ""."""
-    local = {
-        one for one in sockets if one[1].startswith(("127.", "::ffff:127.")) or one[1] == "::1"
-    }
+    local = {one for one in sockets if is_loopback(one[1])}
     ports = sorted({number for number, _address in set(sockets) - local})
     if port in ports:
         return ""

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from concurrent.futures import Future, wait
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -14,12 +14,13 @@ from ..engine import progress
 from ..engine.client import Engine, EngineError
 from ..model.api import Api
 from ..model.route_targets import Route
-from ..rollout import route_verdict
+from ..rollout import page_findings, route_verdict
 from ..rollout.convergence import Result, Verdict
 from ..rollout.route_result import WORKING, Certificate, Effect, RouteResult, State
 from ..rollout.route_verdict import ON_LOOPBACK, Streak
 from ..rollout.snapshot import Snapshot, created_at, health_check, state_of
 from ..rollout.verdict import excused
+from . import upstreams
 from .route_requests import Client
 from .route_site import Site
 from .route_sockets import explained, listening_problem
@@ -28,6 +29,7 @@ PAUSE = 0.5  # the least seconds between two requests of a route
 REREAD_SECONDS = 2.0
 # The same run may be releasing the edge. It gets this long to start, and then to load its files.
 EDGE_SECONDS, RELOAD_SECONDS = 180.0, 10.0
+BROWSER_SECONDS = 180.0  # the browser has time limits of its own, which are shorter
 
 
 @dataclass(frozen=True)
@@ -41,6 +43,13 @@ class Release:
     patience: float = 90.0
     is_return: bool = False  # a rollback, a restore or a recovery
     accepts_debug_page: bool = False
+    is_first: bool = False  # the stack has no good release
+
+    @property
+    def starts_site(self) -> bool:
+        """Whether the site is new: a recovered one, or one that serves pages already, is not."""
+        serves = any(one.state is State.OK and one.status != 404 for one in self.before)
+        return self.is_first and not (self.is_return or serves)
 
 
 @dataclass(frozen=True)
@@ -82,8 +91,9 @@ class _Followed:
 class RouteWatch:
     """`step` takes each snapshot. `blamed` has a task of each service that fails the release.
 
-    `failing` has a task of each service that ends with 5xx. `observer` sends more requests than
-    `client`, so it takes only a route's first and last turn, and those after a problem.
+    `failing` has a task of each service that ends with 5xx or causes it. `observer` sends more
+    requests than `client`, so it takes only a route's first and last turn, and those after a
+    problem.
     """
 
     def __init__(self, engine: Engine, client: Client, observer: Client, release: Release) -> None:
@@ -131,6 +141,7 @@ class RouteWatch:
             if followed.pending and followed.sent and followed.pending.done():
                 result = explained(self._engine, followed.pending.result(), route, new)
                 self._take(followed, followed.sent, result, services[name].desired, has_checks)
+                self._explain_upstream(followed, snapshot)
             old = [task for task in tasks if snapshot.is_running(task) and task not in new]
             moment = self._moment(site, name, services, bool(old), is_mixed)
             if not moment.has_new:
@@ -146,6 +157,57 @@ class RouteWatch:
             # The verdict reports a service without tasks.
             is_done = is_done and (followed.is_done or not moment.has_new)
         return is_done
+
+    def browse(self, browser: Client, keep: Callable[[], None]) -> None:
+        """Add a browser's look to the results of a new or private site, after the last step.
+
+        A route that was not done when another one failed the release gets the look too.
+        """
+        site, starts = self._site, self._release.starts_site
+        routes = [route for route in self._routes if starts or route.is_private]
+        if not (site and routes and self.results):
+            return
+        looks = {route: browser.start(site, route) for route in routes}
+        end = time.monotonic() + BROWSER_SECONDS
+        while wait(looks.values(), 1.0).not_done and time.monotonic() < end:
+            keep()
+        for route, look in looks.items():
+            self._add_look(self._routes[route], look.result() if look.done() else None)
+        done = {route: one for route, one in self._routes.items() if one.is_done and one.result}
+        results = [one.result for one in done.values() if one.result]
+        judged = page_findings.with_whole_site(results, self._routes, starts)
+        for followed, result in zip(done.values(), judged):
+            followed.result = result
+
+    def _add_look(self, followed: _Followed, seen: RouteResult | None) -> None:
+        """Keep the verdict of many requests, and add what only the look has seen."""
+        last = followed.result if followed.is_done else None
+        if seen and (seen.state in WORKING or seen.debug_page):
+            last = last or seen
+            followed.is_done = True
+            followed.result = self._judged(
+                replace(
+                    last,
+                    debug_page=last.debug_page or seen.debug_page,
+                    debug_remedy=seen.debug_remedy,
+                    host_remedy=seen.host_remedy,
+                    findings=seen.findings,
+                )
+            )
+        elif last and last.state in WORKING:
+            why = route_verdict.problem(seen) if seen else "the site is too slow"
+            finding = page_findings.incomplete(last.url, why).to_json()
+            followed.result = replace(last, findings=[finding])
+
+    def _explain_upstream(self, followed: _Followed, snapshot: Snapshot) -> None:
+        """Name the services for which the stack's own proxy gives 502, and ask for their logs."""
+        if not (followed.is_done and followed.result):
+            return
+        result = upstreams.explained(self._engine, followed.result, snapshot)
+        if result.unready:
+            followed.result = self._judged(result)
+            specs = snapshot.by_short_name(result.stack)
+            self.failing |= {n: upstreams.newest_task(snapshot, specs[n]) for n in result.unready}
 
     def pause(self) -> None:
         """Wait for the last requests, or for the time of the next ones."""

@@ -10,7 +10,9 @@ from typing import Any
 from ansible.module_utils.common.dict_transformations import dict_merge
 
 from ..model.held import Hold
+from ..model.private_site import is_private, runs_private
 from ..stackfile import compose, relay, route_labels, routes
+from ..stackfile.laptop_ports import laptop_ports
 from . import database_move, halt, replaced_tasks
 from .changes import is_ordinary
 from .comparison import Comparison
@@ -110,6 +112,7 @@ class Verify:
     smoke: dict[str, Any]
     requests_routes: bool = False
     changed: list[str] = field(default_factory=list)  # the services, if routes are requested
+    laptop_ports: dict[str, str] = field(default_factory=dict)  # to search a new site's scripts
 
 
 @dataclass(frozen=True)
@@ -145,6 +148,8 @@ class ReleasePlan:
     deploy: Deploy
     verify: Verify
     finish: Finish
+
+    private: bool = False  # the site's state after the release
 
     @property
     def pushes_first(self) -> bool:
@@ -194,6 +199,9 @@ class ReleasePlan:
             deploy=phases.deploy(left),
             verify=phases.verify(),
             finish=phases.finish(),
+            private=is_private(comparison.compose)
+            if comparison.compose
+            else runs_private(request.state.running),
         )
 
 
@@ -294,6 +302,7 @@ class _Phases:
             smoke=smoke | {"edge": None} if smoke and self.move else smoke,
             requests_routes=requests,
             changed=changed if requests else [],
+            laptop_ports=laptop_ports(comparison.compose) if requests else {},
         )
 
     def finish(self) -> Finish:

@@ -10,7 +10,8 @@ from dataclasses import dataclass
 from .route_result import DebugPage
 
 # No application has this path. Werkzeug's debugger responds to the query on every path.
-MISSING = "monsterstack-route-check?__debugger__=yes&cmd=resource&f=debugger.js"
+MISSING_PATH = "monsterstack-route-check"
+MISSING = f"{MISSING_PATH}?__debugger__=yes&cmd=resource&f=debugger.js"
 REFUSALS = (400, 403, 421)
 _NODE_FRAME = r"(?:\s|&nbsp;|<br>|\\n)+at [^\n]{0,300}?:\d+:\d+"
 
@@ -27,6 +28,8 @@ class _Mark:
 _GOOD, _ERROR, _SERVER_ERROR = range(200, 201), range(400, 600), range(500, 600)
 _MARKS = (
     _Mark(DebugPage.DJANGO, _ERROR, r'id="explanation">\s*<p>[^<]*<code>DEBUG = True</code>'),
+    # Django's page for a refused form has the same sentence.
+    _Mark(DebugPage.DJANGO, _ERROR, r"<p>[^<]*help section[^<]*<code>DEBUG = True</code>"),
     _Mark(DebugPage.RAILS, _ERROR, r"<p><code>Rails\.root: "),
     _Mark(DebugPage.WERKZEUG, _ERROR, r'<script src="\?__debugger__=yes&'),
     _Mark(DebugPage.WERKZEUG, _GOOD, r"\A[^<]{0,200}\bEVALEX_TRUSTED\b"),

@@ -32,6 +32,7 @@ SETTINGS = (
     (r"laravel.session=", "trustProxies in Laravel's bootstrap/app.php"),
     (r"server: nginx", "proxy_set_header X-Forwarded-Proto $http_x_forwarded_proto in nginx"),
 )
+ANY_SETTING = "10.0.0.0/8 among its trusted proxies"
 
 
 class _Addresses(HTMLParser):
@@ -78,10 +79,10 @@ def wrong_in_page(page: bytes, url: str, port: int, names: Collection[str] = ())
     return "", ""
 
 
-def trust_setting(headers: Mapping[str, str], cookies: Iterable[str]) -> str:
-    """Return the likely setting with which the responding server trusts the edge, or ""."""
+def trust_settings(headers: Mapping[str, str], cookies: Iterable[str]) -> list[str]:
+    """Return the settings with which the responding servers trust the edge, the likeliest first."""
     text = "\n".join([*(f"{name}: {value}" for name, value in headers.items()), *cookies]).lower()
-    return next((setting for pattern, setting in SETTINGS if re.search(pattern, text)), "")
+    return [setting for pattern, setting in SETTINGS if re.search(pattern, text)]
 
 
 def variables_with(origin: str, site: str, environment: Iterable[str]) -> list[str]:

@@ -76,5 +76,11 @@ class RouteResult:
     trust_setting: str = ""  # the likely setting with which the service trusts the edge
     debug_page: DebugPage | None = None
     filters_host: bool = False  # it serves the page for localhost, and not for the route's name
+    # Why each service behind the route's own proxy is not ready.
+    unready: dict[str, str] = field(default_factory=dict)
+    # Only the look at a new site fills in these three. A remedy names the variable to change.
+    host_remedy: str = ""
+    debug_remedy: str = ""
+    findings: list[dict[str, str]] = field(default_factory=list)  # from Finding.to_json
     effect: Effect = Effect.NONE
     message: str = ""

@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from urllib.parse import urlsplit
 
+from .route_page import ANY_SETTING
 from .route_result import (
     BROKEN,
     NOT_REACHED,
@@ -26,10 +27,17 @@ ON_LOOPBACK = "it listens only on "  # begins the detail of an unreachable route
 # A server that is still starting, or a proxy in front of one, responds with these.
 STARTING = (502, 503, 504)
 MOST_GOOD = 20  # so many good responses in a row end a streak, however many tasks there are
+LOGS = "ansible-playbook playbooks/logs.yml -e stack={stack} -e service={service}"
+PASS_HOST = "A proxy of your own must pass the name on: proxy_set_header Host $host in nginx."
+NO_UPSTREAM = f"It is starting, or cannot reach a service behind it. For its log, run: {LOGS}"
+UNREADY = (
+    "If {service} starts slowly, give it a health check that passes once it responds, or raise "
+    f"stack_patience. For its log, run: {LOGS}"
+)
 REMEDIES = {
     State.BAD_REQUEST: (
         "The application probably rejects the name {host}. Add it to its allowed hosts "
-        "(ALLOWED_HOSTS in Django)."
+        f"(ALLOWED_HOSTS in Django). {PASS_HOST}"
     ),
     State.FORBIDDEN: (
         "The application probably rejects the name {host}, or cannot read or find its index page."
@@ -41,7 +49,7 @@ REMEDIES = {
     State.LOCAL_REDIRECT: "The application's public URL is probably unset. Set it to {origin}.",
     State.SERVER_ERROR: (
         "A setting, a migration or the database is probably missing. For the service's log, run: "
-        "ansible-playbook playbooks/logs.yml -e stack={stack} -e service={service}"
+        + LOGS
     ),
     State.UNREACHABLE: (
         "The application must listen on 0.0.0.0, not on 127.0.0.1, and on the port of its route. "
@@ -67,6 +75,12 @@ DEBUG_PAGES = {
     DebugPage.NODE: ("a traceback", "Set NODE_ENV=production."),
     DebugPage.TRACEBACK: ("a traceback", "Turn its debug mode off."),
 }
+# A release with only the first remedy would fail again.
+WITHOUT_DEBUG = (
+    'Without DEBUG, its settings need SECRET_KEY, ALLOWED_HOSTS = ["{host}"] and '
+    'CSRF_TRUSTED_ORIGINS = ["https://{host}"]. Run collectstatic with these settings in the '
+    "Dockerfile, and serve the files with your proxy or WhiteNoise."
+)
 # The host filters of these programs end with their mode for development.
 FILTERING = (DebugPage.RAILS, DebugPage.VITE)
 ALLOW_HOST = "Add {host} to its allowed hosts (ALLOWED_HOSTS in Django)."
@@ -86,13 +100,14 @@ def problem(result: RouteResult) -> str:
     """Return what is wrong with a route's response, or ""."""
     detail, service = result.detail, f"the service {result.service}"
     points = f"{result.wrong_in} from {service} points to {result.wrong_origin}"
+    unready = "".join(f"; {name} is not ready: {why}" for name, why in result.unready.items())
     return {
         State.OK: points if result.wrong_origin else "",
         State.BAD_REQUEST: f"{service} responds with 400",
         State.FORBIDDEN: f"{service} responds with 403",
         State.REDIRECT_LOOP: f"{service} redirects without end",
         State.LOCAL_REDIRECT: f"{service} redirects clients to {detail}",
-        State.SERVER_ERROR: f"{service} responds with {result.status}",
+        State.SERVER_ERROR: f"{service} responds with {result.status}{unready}",
         State.UNREACHABLE: f"the edge cannot reach {service}: {detail}",
         State.NO_ROUTE: f"the edge has not taken the route, and responds with {result.status}",
         State.EDGE_DOWN: "no proxy of the edge runs",
@@ -107,8 +122,13 @@ def remedy(result: RouteResult) -> str:
     if is_wrong and result.variables:
         return f"That value is in {', '.join(result.variables)}. Clients use {names['origin']}."
     if is_wrong and urlsplit(result.wrong_origin)[:2] == ("http", url.netloc):
-        setting = result.trust_setting or "10.0.0.0/8 among its trusted proxies"
+        setting = result.trust_setting or ANY_SETTING
         return f"TLS ends at the edge. Let it trust the header X-Forwarded-Proto, with {setting}."
+    if result.state is State.BAD_REQUEST and result.host_remedy:
+        return result.host_remedy
+    if result.state is State.SERVER_ERROR and result.status in STARTING:
+        text = UNREADY if result.unready else NO_UPSTREAM
+        return text.format(stack=result.stack, service=next(iter(result.unready), result.service))
     text = REMEDIES.get(State.LOCAL_REDIRECT if is_wrong else result.state, "")
     return text.format(stack=result.stack, service=result.service, **names)
 
@@ -188,13 +208,20 @@ def observation(result: RouteResult) -> str:
     return f"the service {result.service} {', and '.join(parts)}" if parts else ""
 
 
+def observed_remedies(result: RouteResult) -> list[str]:
+    """Return the remedies for a debug page or a host filter."""
+    host, page = urlsplit(result.url).hostname, result.debug_page
+    remedies = [DEBUG_PAGES[page][1], result.debug_remedy] if page else []
+    if page is DebugPage.DJANGO:
+        remedies.append(WITHOUT_DEBUG.format(host=host))
+    if page not in FILTERING:
+        remedies.append(result.host_remedy or ALLOW_HOST.format(host=host) * result.filters_host)
+    remedies.append(ACCEPT if page else EXPECT.format(status=result.status))
+    return list(filter(None, remedies))
+
+
 def _observed(result: RouteResult) -> str:
-    """Return the message for a debug page or a host filter."""
-    remedies = [DEBUG_PAGES[result.debug_page][1]] if result.debug_page else []
-    if result.filters_host and result.debug_page not in FILTERING:
-        remedies.append(ALLOW_HOST.format(host=urlsplit(result.url).hostname))
-    remedies.append(ACCEPT if result.debug_page else EXPECT.format(status=result.status))
-    return "\n".join([f"{result.url}: {observation(result)}.", *remedies])
+    return "\n".join([f"{result.url}: {observation(result)}.", *observed_remedies(result)])
 
 
 def response_line(result: RouteResult) -> str:

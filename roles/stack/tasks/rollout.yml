@@ -70,6 +70,8 @@
           changed: "{{ stack_plan.work.verify.changed }}"
           before: "{{ stack_plan.recorded_routes or stack_plan.routes_before | default([]) }}"
           is_return: "{{ stack_plan.request.config.recorded > 0 }}"
+          is_first: "{{ stack_plan.work.current is none }}"
+          ports: "{{ stack_plan.work.verify.laptop_ports }}"
           accepts_debug_page: "{{ 'route-debugger' in stack_plan.request.config.lint_rules.ignore | default([], true) }}"
           ca: "{{ lookup('monsterstack.swarm._edge_trust') }}"
       register: stack_result

@@ -71,11 +71,11 @@ KILOBYTES = {
     "_stack_lock": 50,
     "_image_info": 41,
     # These two and stack_verdict request the routes, which only a manager reaches.
-    "_release_plan": 159,
-    "_release_begin": 335,  # it also locks and builds
+    "_release_plan": 163,
+    "_release_begin": 340,  # it also locks and builds
     "_release_act": 115,
-    "stack_verdict": 274,  # 8 look for debug pages, whose text must not leave the manager
-    "_release_finish": 190,  # it migrates old records before it adds one
+    "stack_verdict": 335,  # 60 read pages and variables, whose text must not leave the manager
+    "_release_finish": 194,  # it migrates old records before it adds one
     "_registry_expire": 71,
     "_stack_absent": 109,
 }
