@@ -115,7 +115,8 @@ _python_candidates() {
 # tests/requirements-NAME.txt; VERSION goes to find_python.
 # A new lock file or another Python makes a new environment. Safe for two callers at once.
 ensure_venv() {
-  local name=${1:-controller} version=${2:-} lock python key venv
+  local name=${1:-controller} version=${2:-} lock python key venv packages
+  local filter=$PROJECT_DIR/cli/monsterstack-warnings.pth
   lock=$PROJECT_DIR/tests/requirements-$name.txt
   [[ $name == controller ]] && lock=$PROJECT_DIR/requirements.txt
   [[ -r $lock ]] || die "there is no lock file $lock for the Python environment '$name'."
@@ -128,6 +129,10 @@ ensure_venv() {
     _build_venv "$venv" "$python" "$lock" ||
       die "the Python environment '$name' could not be made in $venv: pip's messages are above."
   fi
+  # The package monsterstack installs this file too, and these environments lack that package.
+  for packages in "$venv"/lib/python3.*/site-packages; do
+    cmp -s "$filter" "$packages/${filter##*/}" || cp "$filter" "$packages"
+  done
   export VIRTUAL_ENV=$venv PATH=$venv/bin:$PATH
   hash -r
 }

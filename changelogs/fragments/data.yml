@@ -6,3 +6,6 @@ bugfixes:
   - >-
     Backups - ``volume restore-file`` sets the ``-wal``, ``-shm`` and ``-journal`` files of a deleted SQLite database aside,
     and restores none of them beside an existing one.
+  - >-
+    Output - Ansible no longer prints "errantly sent data directly to stderr" when it reads the registry's certificate.
+    The package, ``bin/demo`` and new pipelines hide ansible-core's warning about DSA, so you can unset ``PYTHONWARNINGS``.

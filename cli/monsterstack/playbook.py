@@ -38,9 +38,6 @@ def run(request: Request, project: Project) -> NoReturn:
         click.echo(" ".join([*line, PLAYBOOK_PROGRAM, shlex.join(shown)]), err=True)
     os.chdir(project.root)
     command = [program, *arguments]
-    if sys.flags.ignore_environment:  # pipx starts its programs with -E
-        warnings = [f"-W{one}" for one in settings["PYTHONWARNINGS"].split(",") if one]
-        command = [sys.executable, "-E", *warnings, *command]
     if request.command.playbook == "site.yml" and request.dry_run and not request.tags:
         sys.exit(
             dry_apply.run(command, lambda passed: os.environ | _settings(request, project, passed))
@@ -101,8 +98,6 @@ def project_settings(project: Project) -> dict[str, str]:
         "PWD": str(project.root),
         # Ansible starts only in a locale with UTF-8.
         "LC_ALL": "en_US.UTF-8" if sys.platform == "darwin" else "C.UTF-8",
-        # ansible-core 2.22 triggers this warning with an import, at every start.
-        "PYTHONWARNINGS": os.environ.get("PYTHONWARNINGS", "ignore:DSA is deprecated"),
         "ANSIBLE_COLLECTIONS_PATH": project.collections_path(),
         "ANSIBLE_STDOUT_CALLBACK": project.setting("stdout_callback")
         or "monsterstack.swarm.concise",

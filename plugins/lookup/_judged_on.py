@@ -31,7 +31,7 @@ from ..plugin_utils.runtime.forks import load_once
 class LookupModule(LookupBase):
     """See DOCUMENTATION."""
 
-    def run(self, _terms: list[Any], variables: Any = None, **_options: Any) -> list[str]:
+    def run(self, _terms: list[Any], **_options: Any) -> list[str]:
         if _compat.cli_option("start_at_task"):
             raise AnsibleOptionsError(
                 "--start-at-task skips preflight, which all other tasks need. Remove it: to "
@@ -42,6 +42,6 @@ class LookupModule(LookupBase):
             raise AnsibleOptionsError(
                 f"--skip-tags {tag} skips preflight, which all other tasks need. Remove it."
             )
-        # This lookup runs first, before Ansible forks. Only the role registry reads certificates.
-        load_once("registry" in (variables or {}).get("preflight_roles", ()))
+        # This lookup runs first, before Ansible forks.
+        load_once()
         return ["all:localhost" if _compat.cli_option("subset") else "localhost"]

@@ -8,7 +8,6 @@ The collection loader uses no bytecode, and loading one filter loads the files o
 from __future__ import annotations
 
 import gc
-from contextlib import suppress
 
 from ansible.plugins.loader import filter_loader, lookup_loader
 
@@ -16,11 +15,11 @@ from .. import _compat
 from . import packed_modules, vocabulary
 
 
-def load_once(reads_certificates: bool) -> None:
+def load_once() -> None:
     """Loads what most tasks use: filters, lookups, and what these import."""
     gc.disable()  # imports create many objects and almost no garbage
     try:
-        _load_plugins(reads_certificates)
+        _load_plugins()
         # These cache the YAML files that several tasks of preflight read.
         vocabulary.vocabulary()
         vocabulary.role_variables()
@@ -30,12 +29,9 @@ def load_once(reads_certificates: bool) -> None:
         gc.enable()
 
 
-def _load_plugins(reads_certificates: bool) -> None:
+def _load_plugins() -> None:
     for name in ("_context", "credential", "_plain_stack", "_stack_file", "_stack_name"):
         lookup_loader.get(f"monsterstack.swarm.{name}")
     for name in ("file", "password", "template", "vars"):
         lookup_loader.get(f"ansible.builtin.{name}")
     filter_loader.get("monsterstack.swarm._node_set")
-    if reads_certificates:
-        with suppress(KeyError):  # a missing collection is reported where it is used
-            filter_loader.get("community.crypto.x509_certificate_info")

@@ -24,7 +24,6 @@ def offline_lint(folder: Path, stack: str) -> tuple[bool, list[str]]:
         "ANSIBLE_STDOUT_CALLBACK": "monsterstack.swarm.concise",
         "ANSIBLE_NOCOLOR": "true",
         "ANSIBLE_FORCE_COLOR": "false",
-        "PYTHONWARNINGS": "ignore:DSA is deprecated",
         **(Invocation(quiet=True).environment() if Invocation.current() else {}),
     }
     command = [sys.executable, "-P", "-m", "ansible", "playbook", "monsterstack.swarm.lint"]

@@ -52,7 +52,7 @@ __registry_given:
   key_here: "{{ registry_key | length > 0 or __registry_key_file is file }}"
   certificate_here: "{{ registry_certificate | length > 0 or __registry_certificate_file is file }}"
   certificate_given: "{{ registry_certificate | length > 0 }}"
-  certificate_info: "{{ __registry_certificate_pem | community.crypto.x509_certificate_info }}"
+  certificate_info: "{{ __registry_certificate_pem | monsterstack.swarm._certificate_info }}"
   # The moment from which it must still be valid, written as certificates write it.
   renew_when: "{{ '%Y%m%d%H%M%SZ' | strftime(now().timestamp()
     + (__registry_days_ahead + registry_certificate_renew_days | int) * 86400, utc=true) }}"

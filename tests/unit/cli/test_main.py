@@ -484,11 +484,3 @@ def test_a_phrase_reaches_ansible_verbatim_and_its_advice_is_rewritten(project):
     for name in ("audit", "locks", "doctor"):
         assert output.count(f"monsterstack {name}") == 1, output
         assert f"{name}.yml" not in output
-
-
-def test_the_warning_filter_reaches_an_ansible_that_pipx_has_installed(monkeypatch):
-    flags = SimpleNamespace(ignore_environment=True)
-    isolated = SimpleNamespace(**vars(sys) | {"flags": flags})
-    monkeypatch.setattr("monsterstack.playbook.sys", isolated)
-    monkeypatch.delenv("PYTHONWARNINGS", raising=False)
-    assert "-Wignore:DSA is deprecated" in invoke("status").arguments

@@ -38,12 +38,6 @@ module.fail_json(msg="no status")
 """
 
 
-@pytest.fixture(autouse=True)
-def _without_dsa_warning(monkeypatch):
-    """ansible-core prints this warning before it loads any callback."""
-    monkeypatch.setenv("PYTHONWARNINGS", "ignore:DSA is deprecated")
-
-
 def play(tmp_path, tasks, *options, **more):
     stage = Stage(tmp_path, {}, **more)
     stage.callback = CONCISE
