@@ -11,7 +11,7 @@ from typing import Any
 from ..module_utils.engine import lock
 from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.redaction import masked_lines
-from ..module_utils.release import unjudged
+from ..module_utils.release import reminders, unjudged
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import ReleaseRequest
 from ..module_utils.release.database_move import Writes
@@ -63,6 +63,7 @@ class ActionModule(StackAction):
             return {**earlier, "changed": False, **self._report(outcome)}
         if after == "rollback":
             causes = ended.explain(results["causes"], self._request.config.nodes, self._masked)
+            causes = [*causes, *reminders.about_values(self._request.config)]
             outcome = outcome.explained(plan, causes, results["record"], results["restored"])
             return {**earlier, "changed": False, "outcome": encode(outcome)}
         if after == FollowUp.KEEP_SPREAD:

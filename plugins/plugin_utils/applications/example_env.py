@@ -10,14 +10,21 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from ...module_utils.model.findings import Finding, warning
+from ...module_utils.model.secret_names import (
+    ISSUED,
+    OWN_KEY,
+    ends_like_own_key,
+    is_password,
+    last_word,
+)
 from ...module_utils.stackfile.interpolation import line_of
 from ...module_utils.stackfile.schema import as_list, as_mapping
+from ..stackfile.env_examples import example_of
+from .backing_services import NEEDED
 from .model import Application, Service
-from .secrets import ISSUED, OFF, OWN_KEY, SECRET, example_of, holders, random_value
+from .secret_uses import OFF
+from .secrets import holders, random_value
 
-# The application chooses these secrets itself, in any format.
-_OWN = re.compile(r"(?i)(?:PASS(?:WORD|WD)?|SECRET(?:_KEY(?:_BASE)?)?)$")
-_NEEDED = re.compile(rf"(?:POSTGRES|(?:MYSQL|MARIADB)_ROOT)_PASSWORD|{OWN_KEY.pattern}")
 _LINE = re.compile(r"(?m)^((?:export +)?(\w+)=)([\"']?)([^\s\"'$#]*)\3(?=[ \t]+#|[ \t\r]*$)")
 # A URL and a connection string have a password in these places.
 _IN_ADDRESS = (r"([\w+]+://[\w.-]*:)([^@\s]*)(?=@)", r"(?i)([;?& ](?:password|pwd)=)([^;&\s\"']+)")
@@ -51,7 +58,11 @@ def _has_needed_secret(application: Application, service: Service, file: Path) -
     example = example_of(file)
     offered = application.pairs_in(example, {}) if example else {}
     missing = offered.keys() - service.environment.keys() - service.built.variables.keys()
-    return not service.env_files and any(map(_NEEDED.fullmatch, missing))
+    return not service.env_files and any(map(_is_needed, missing))
+
+
+def _is_needed(name: str) -> bool:
+    return name in NEEDED or bool(OWN_KEY.fullmatch(name))
 
 
 def unused_example(application: Application) -> Iterator[Finding]:
@@ -86,8 +97,9 @@ def copies(application: Application, examples: dict[Path, Path]) -> dict[Path, s
     new: dict[str, str] = {}  # by the old value, or by the name of an empty secret
     for line in (line for text in plain.values() for line in _LINE.finditer(text)):
         _start, name, _quote, old = line.groups()
-        is_needed = old.lower() not in OFF or (not old and _NEEDED.fullmatch(name))
-        if _OWN.search(name) and not ISSUED.search(name) and is_needed:
+        is_needed = old.lower() not in OFF or (not old and _is_needed(name))
+        is_chosen = (is_password(name) and not ISSUED.search(name)) or ends_like_own_key(name)
+        if is_chosen and is_needed:
             new.setdefault(_key(name, old), random_value(name, old))
     if not new:
         return plain
@@ -116,7 +128,7 @@ def _key(name: str, old: str) -> str:
 def _renewed(texts: Mapping[Path, str], new: Mapping[str, str]) -> dict[Path, str]:
     def in_line(line: re.Match[str]) -> str:
         start, name, _quote, old = line.groups()
-        value = new.get(_key(name, old)) if SECRET.fullmatch(name) else None
+        value = new.get(_key(name, old)) if last_word(name) else None
         return start + value if value else line[0]
 
     def in_address(found: re.Match[str]) -> str:

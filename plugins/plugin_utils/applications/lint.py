@@ -13,8 +13,9 @@ from ...module_utils.dialect.site_variable import DOMAIN, site_variables
 from ...module_utils.model.findings import Finding, warning
 from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.schema import as_mapping
-from . import data, debuggers, example_env, mounts, secrets, wipes
+from . import data, debuggers, example_env, mounts, secret_list, upstreams, wipes
 from .addresses import addresses_in
+from .backing_services import has_public_port
 from .env_advice import to_set
 from .kinds import is_database
 from .model import Application
@@ -65,10 +66,9 @@ def check(
     except ValueError:
         return []  # only Docker's client can read the files
     found = list(wipes.check(application))
-    # One line of `public_ports` opens such a database.
-    has_database_port = any(is_database(one) and one.ports for one in application.services.values())
-    if has_database_port and not definition.is_compose:
-        found += secrets.check_known(application)
+    databases = filter(is_database, application.services.values())
+    if definition.is_compose or any(has_public_port(one, definition) for one in databases):
+        found += secret_list.check(application, definition)
     if not (routes or definition.is_compose):
         return found
     domain = values.get(DOMAIN, "")
@@ -77,7 +77,7 @@ def check(
         found += debuggers.check(application, application.services[name])
     if not definition.is_compose:
         return list(dict.fromkeys(found))
-    found += secrets.check_known(application)
+    found += upstreams.check(application, definition)
     if domain:
         found += _addresses(application, definition, domain)
     if (before := application.before) and application.lists:

@@ -1,43 +1,17 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the secrets that are empty or that others can know, and every place that repeats one."""
+"""Find every place that has a secret, and make a new one."""
 
 from __future__ import annotations
 
 import base64
-import os
 import re
 import secrets
-from collections.abc import Iterator
 from dataclasses import dataclass
-from pathlib import Path
 
-from ...module_utils.engine import git_command
-from ...module_utils.model.findings import Finding, warning
-from ...module_utils.stackfile.schema import pairs
-from .model import Application, Service, place_in
+from ..stackfile.env_examples import PLACEHOLDER
+from .model import Application, place_in
 from .sources import Sources, mounted_texts
-
-SECRET = re.compile(
-    r"(?i)(?!.*(?:PUBLI|SITE_?KEY))"
-    r".*(?:PASS(?:WORD|WD|PHRASE)?|PWD|_PW|SECRET(?:_?(?:ACCESS_)?KEY\w*|_\d)?|_KEYS?|SALT|_PIN|_TOKEN)"
-)
-# Another party issues these secrets.
-ISSUED = re.compile(r"(?i)SMTP|MAIL|CLIENT|AWS|S3|LDAP|OAUTH|OIDC|API|STRIPE|CAPTCHA|WEBHOOK|PROXY")
-OFF = ("", "null", "none", "true", "false", "yes", "no", "0", "1")
-# The application chooses these itself. Another empty secret may only turn a feature off.
-OWN_KEY = re.compile(
-    r"(?:DJANGO_|FLASK_|APP_)?SECRET_KEY(?:_BASE)?|(?:APP|JWT|SIGNING|ENCRYPTION)_KEY"
-    r"|(?:JWT|NEXTAUTH|AUTH|SESSION|COOKIE|APP)_SECRET(?:_KEY)?|\w*(?:ADMIN|SUPERUSER)_PASS(?:WORD)?"
-)
-PLACEHOLDER = re.compile(
-    r"(?i).*(?:change.?(?:me|this|it)|replace.?(?:me|with)|insecure).*|example|admin|root|postgres"
-    r"|(?:my|your|some|strong|super|not)?[a-z_-]{0,12}(?:password|secret|salt)(?:.?key)?\d{0,4}"
-    r"|1234\d*|(.)\1{2,}|<.*>|(?:my|your|dev|test)[a-z_-]*(?:key|token|here)|dev|test|guest|\w+admin"
-)
-_IN_URL = re.compile(r"://[^\s/:@]*:([^@\s/]+)@")
-EMPTY, IN_GIT = "empty", "in a file for git"
-_WORDS = ("example", "sample", "template", "dist")
 
 
 @dataclass(frozen=True)
@@ -50,16 +24,6 @@ class Holder:
     name: str
     place: str
     written: str = ""
-
-
-def example_of(file: Path) -> Path | None:
-    """Return the example beside an env file, such as .env.example or .env.prod-sample."""
-    stem = file.name.removesuffix(".env")
-    names = [f"{file.name}{mark}{word}" for word in _WORDS for mark in ".-_"]
-    for word in _WORDS:
-        names += [f"{stem}.{word}.env", f"{stem}{word}.env", f"{file.name.lstrip('.')}.{word}"]
-        names.append(f"{file.name.lstrip('.')}-{word}")
-    return next((file.parent / name for name in names if os.path.isfile(file.parent / name)), None)
 
 
 def _pattern(application: Application, secret: str) -> re.Pattern[str]:
@@ -110,94 +74,6 @@ def holders(application: Application, secret: str, in_code: bool = False) -> lis
             if (match := pattern.search(text))
         ]
     return list(dict.fromkeys(found))
-
-
-@dataclass(frozen=True)
-class KnownSecret:
-    """A service's variable. `reason` completes "it is", and `place` is FILE:LINE."""
-
-    service: Service
-    name: str
-    value: str
-    reason: str
-    place: str
-
-
-def known_secrets(application: Application) -> Iterator[KnownSecret]:
-    """Yield the secrets that are empty, an example's, a placeholder, or in git."""
-    files = {application.dotenv}
-    for service in application.services.values():
-        files |= {*service.env_files, *service.copied_files, *service.mounted_files}
-    offered = {
-        secret: f"the value of {example.name}"
-        for example in filter(None, map(example_of, sorted(files)))
-        for text in application.pairs_in(example, {}).values()
-        for secret in (text, *_IN_URL.findall(text))
-    }
-    for service in application.services.values():
-        for name, value in _secrets_of(service):
-            place = application.place_of_variable(service, name)
-            reason = offered.get(value, "") if value else EMPTY
-            if not reason and PLACEHOLDER.fullmatch(value):
-                reason = "a placeholder"
-            if not reason and OWN_KEY.fullmatch(name) and _is_in_git(application, place, value):
-                reason = IN_GIT
-            if reason:
-                yield KnownSecret(service, name, value, reason, place)
-
-
-def _secrets_of(service: Service) -> Iterator[tuple[str, str]]:
-    values = dict.fromkeys(pairs(service.body.get("environment")), "") | {**service.environment}
-    for name, text in values.items():
-        if passwords := _IN_URL.findall(text):
-            yield from ((name, password) for password in passwords)
-        elif ISSUED.search(name) or text.startswith(("/", "./")):
-            continue
-        elif text and SECRET.fullmatch(name) and text.lower() not in OFF:
-            yield name, text
-        elif not text and OWN_KEY.fullmatch(name):
-            has_other = values.get(f"{name}_FILE") or service.built.variables.get(name)
-            yield from [] if has_other else [(name, "")]
-
-
-def _spells(application: Application, place: str, value: str) -> bool:
-    """Return whether a setting has a value itself, and not through a variable."""
-    file, _colon, line = place.rpartition(":")
-    lines = application.text(Path(file)).splitlines() if line.isdecimal() else []
-    return bool(lines) and value in "".join(lines[int(line) - 1 : int(line)])
-
-
-def _is_in_git(application: Application, place: str, value: str) -> bool:
-    file = Path(place.rpartition(":")[0])
-    is_listed = str(file) in application.project.texts or git_command.tracked(
-        file.parent, "--", file
-    )
-    return (
-        bool(is_listed) and file not in application.planned and _spells(application, place, value)
-    )
-
-
-def check_known(application: Application) -> Iterator[Finding]:
-    """Name the secrets that others can know, and the commands and files that repeat them."""
-    reasons: dict[tuple[str, str], str] = {}
-    for known in known_secrets(application):
-        if SECRET.fullmatch(known.name) or _spells(application, known.place, known.value):
-            reasons[known.name, known.place] = known.reason
-        for holder in holders(application, known.value) if known.value else ():
-            if known.value in holder.written or _spells(application, holder.place, known.value):
-                reasons.setdefault((holder.name, holder.place), f"the same as {known.name}")
-    named = "; ".join(
-        f"{name} ({os.path.relpath(place, application.folder)}, {reason})"
-        for (name, place), reason in reasons.items()
-    )
-    remedy = (
-        "Give them your own values with `monsterstack env set`, and change every place of one "
-        "value together. A database that exists keeps its old password until you change it there, "
-        "and encrypted data needs its old key."
-    )
-    if named:
-        text = f"others can know these secrets: {named}"
-        yield warning(str(application.paths[0]), text, remedy, "secret-known")
 
 
 def random_value(name: str, old: str) -> str:

@@ -18,25 +18,23 @@ from ansible.parsing.dataloader import DataLoader
 from ...module_utils.engine import private_files
 from ...module_utils.images import build_contexts
 from ...module_utils.stackfile.definition import FILE, VARIABLE
-from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.definition_data import OVERRIDE, Definition
 from ...module_utils.volumes import local_folder
-from ..applications import on_server, public_secrets
-from ..applications.env_advice import source_of
+from ..applications import on_server, open_values
 from ..applications.model import Application
-from ..applications.secrets import example_of, random_value
 from ..env import encrypted_files, local_edits
 from ..env.stack_vault import StackVault
-from ..stackfile import env_files, env_text
+from ..stackfile import env_files
+from ..stackfile.env_examples import example_of
 from ..stackfile.env_files import EnvFile, Stored
 from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
 from ..stackfile.selection import content_of
-from . import compose_project, project
+from . import compose_project, first_secrets, project
+from .first_secrets import FirstSecrets
 from .project import PASSWORD, File, text_or_empty
 
 UNCHECKED = "Keys and passwords inside the code or an image are not checked. Replace them yourself."
-# Imported data has the hash of an administrator's password, or is encrypted with such a key.
-_OF_DATA = re.compile(r"PASS|SALT|ENCRYPTION|APP_KEY")
 
 
 def prepared(vault: StackVault, plain: PlainStack) -> tuple[StackVault, list[str]]:
@@ -92,57 +90,38 @@ def for_new_stack(folder: Path, inventory: Path, stack: str, is_new_project: boo
     """
     home = folder / "stacks" / stack
     definition = Definition.of(content_of(DataLoader(), str(home / FILE))[VARIABLE])
-    plain = on_server.read(home, definition, {}, stack)
-    vault = StackVault(inventory, stack, plain.value_files, Stored.of(home, {}))
-    texts = dict(_first_texts(plain, vault.stored))
     application = Application(compose_project.listed_files(home / FILE))
+    plain = on_server.read(home, definition, open_values.stand_ins(application), stack)
+    vault = StackVault(inventory, stack, plain.value_files, Stored.of(home, {}))
+    before = FirstSecrets(dict(_first_texts(plain, vault.stored)), text_or_empty(home / OVERRIDE))
     folders = map(Path, plain.read.data_folders.values())
     has_data = any(local_folder.content(path).databases for path in folders)
-    renewed = _renew_known_secrets(texts, application, definition, vault, has_data)
+    first = first_secrets.plan(application, definition, vault, before, has_data)
+    texts = first.texts
     if vault.path.exists() or not texts:
         return [UNCHECKED]
     vault, lines = prepared(replace(vault, project=folder if is_new_project else None), plain)
     vault.store(texts)
+    if first.override != before.override:  # last, so that it never names a missing value
+        private_files.rewrite(home / OVERRIDE, first.override)
     copied = [key for key in texts if (folder / key).exists()]
     origin = f", copied from {', '.join(copied)}" if copied else ""
     lines.append(
         f"Production's values are in {vault.stored.key(vault.path)}{origin}. Change them with "
         "`monsterstack env set`."
     )
-    if renewed:
+    if first.renewed:
         lines.append(
-            f"Production gets random values for {', '.join(renewed)}, which anybody could know. "
-            "`monsterstack env list --show-values` prints them."
+            f"Production gets random values for {', '.join(first.renewed)}, which others could "
+            "know. `monsterstack env list --show-values` prints them. If you import data that "
+            "needs an old value, set it again."
+        )
+    if first.moved:
+        lines.append(
+            f"{OVERRIDE} takes {', '.join(first.moved)} from the vault, and not from your Compose "
+            "file."
         )
     return [*lines, UNCHECKED]
-
-
-def _renew_known_secrets(
-    texts: dict[str, str],
-    application: Application,
-    definition: Definition,
-    vault: StackVault,
-    has_data: bool,
-) -> list[str]:
-    """Put random values into `texts`, and return their names. Raises ValueError.
-
-    The secrets that a database on this computer may depend on stay, if the stack `has_data`.
-    """
-    files, stored = {file.path: file for file in vault.files}, vault.stored
-    renewed = {}
-    for known in public_secrets.find(application, definition):
-        if has_data and known.value and _OF_DATA.search(known.name):
-            continue
-        source = source_of(application, known.service, known.name)
-        if source and source.file in files and not public_secrets.is_repeated(application, known):
-            renewed[source] = random_value(known.name, known.value)
-    names = []
-    for source, value in renewed.items():
-        key, file = stored.key(source.file), files[source.file]
-        if key in texts or not os.path.lexists(file.path):
-            texts[key] = env_text.with_value(texts.get(key, ""), source.name, value, file.formats)
-            names.append(source.name)
-    return names
 
 
 def _first_texts(plain: PlainStack, stored: Stored) -> Iterator[tuple[str, str]]:

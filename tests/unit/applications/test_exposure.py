@@ -1,12 +1,13 @@
 """Small projects get no known key, no public console and no leak, as the command shows them."""
 
 import json
+import shutil
 import subprocess
 
 import pytest
 import yaml
 
-from tests.unit.applications.test_init_for_servers import compose
+from tests.unit.applications.test_init_for_servers import CASES, compose
 from tests.unit.dialect.test_compose_cases import INIT, command
 from tests.unit.stackfile.test_stack_folders import write
 
@@ -51,14 +52,52 @@ def test_a_key_that_imported_data_needs_is_kept_and_rejected(tmp_path):
     assert "ENCRYPTION_KEY of the public service web is a placeholder" in done.stdout
 
 
-def test_a_placeholder_in_the_compose_file_is_rejected_until_it_is_accepted(tmp_path):
-    values = {"SECRET_KEY": "changeme", "ADMIN_PASSWORD": "admin", "JWT_SECRET": "${JWT_SECRET}"}
-    done = init(tmp_path, {"compose.yml": compose(web={**WEB, "environment": values})})
-    assert done.returncode
-    assert done.stdout.count("[secret-public]") == 2, done.stdout
-    with (tmp_path / "stacks/shop/definition.yml").open("a") as definition:
-        definition.write("  lint: {ignore: {secret-public: a demo}}\n")
-    assert len(rendered(tmp_path)["web"]["environment"]["JWT_SECRET"]) == 64
+def test_a_key_in_the_compose_file_is_replaced_and_one_command_sets_the_rest(tmp_path):
+    values = {"SECRET_KEY": KNOWN, "JWT_SECRET": "${JWT_SECRET:?}", "GITHUB_TOKEN": "ghp_k7Qx"}
+    services = compose(
+        web={**WEB, "environment": values}, worker={"image": "a", "environment": values}
+    )
+    done = init(tmp_path, {"compose.yml": services})
+    assert done.returncode == 0, done.stdout
+    assert "env set --stack shop GITHUB_TOKEN`" in done.stdout
+    done = command(tmp_path, "env", "set", "--stack", "shop", "GITHUB_TOKEN=ghp_m2Zc")
+    assert done.returncode == 0, done.stdout
+    web, worker = (body["environment"] for body in rendered(tmp_path).values())
+    assert (len(web["SECRET_KEY"]), len(web["JWT_SECRET"]), web["GITHUB_TOKEN"]) == (
+        64,
+        64,
+        "ghp_m2Zc",
+    )
+    assert web == worker
+    assert "secret-known" not in next(tmp_path.glob("artifacts/**/lint*.json")).read_text()
+
+
+def committed(tmp_path, case):
+    folder = shutil.copytree(CASES / case, tmp_path / "shop")
+    subprocess.run("git init -q && git add .", shell=True, cwd=folder, check=True)
+    return folder, command(folder, *INIT, "root@127.0.0.1:2")
+
+
+def test_a_committed_key_does_not_reach_production(tmp_path):
+    folder, done = committed(tmp_path, "committed-key-unnamed")
+    assert (done.returncode, "secret-known" in done.stdout) == (0, False), done.stdout
+    assert (
+        rendered(folder)["web"]["environment"]["SECRET_KEY"]
+        not in (folder / "settings/web.env").read_text()
+    )
+
+
+def test_init_names_no_next_step_while_the_database_cannot_start(tmp_path):
+    _folder, done = committed(tmp_path, "values-left-open")
+    assert (bool(done.returncode), "Next" in done.stdout) == (True, False), done.stdout
+    assert "random values for SECRET, PANTRY_SECRET_KEY," in done.stdout
+    assert "env set --stack shop POSTGRES_PASSWORD`" in done.stdout
+
+
+def test_a_secret_from_the_shell_gets_a_random_value(tmp_path):
+    _folder, done = committed(tmp_path, "shell-variables")
+    assert done.returncode == 0, done.stdout
+    assert "random values for NOTES_PEPPER," in done.stdout
 
 
 def test_an_application_with_dotenv_gets_its_file_with_a_random_key(tmp_path):

@@ -29,7 +29,7 @@ def test_the_example_password_is_kept_if_the_compose_file_defaults_to_it(tmp_pat
     site = Site(tmp_path, CASES / "random-password-mismatch")
     web, db = (site.services()[name]["environment"] for name in ("web", "db"))
     assert web["DB_PASSWORD"] == db["POSTGRES_PASSWORD"]
-    assert names(site) == ["DB_PASSWORD", "POSTGRES_PASSWORD"]
+    assert names(site) == []
 
 
 # Each row has further lines of the example, keys of a service, files, and whether "walnut" stays.
@@ -76,18 +76,15 @@ def test_a_password_left_empty_is_filled_in_to_match_its_url(tmp_path, password,
     assert web["URL"] == f"postgres://a:{db['POSTGRES_PASSWORD']}@db" != "postgres://a:@db"
 
 
-def test_the_advice_names_the_url_that_repeats_a_password(tmp_path):
-    assert set(names(Site(tmp_path, CASES / "advice-half-pair"))) == {
-        "DATABASE_URL",
-        "POSTGRES_PASSWORD",
-    }
+def test_the_url_that_repeats_a_closed_databases_password_is_not_reported(tmp_path):
+    assert names(Site(tmp_path, CASES / "advice-half-pair")) == []
 
 
 def test_the_advice_names_a_literal_password_but_no_variable_reference(tmp_path):
     web = {**WEB, "environment": {"URL": "redis://:${REDIS_PASSWORD}@a"}, "env_file": ".env"}
     other = {"image": "a", "command": "serve --requirepass changeme"}
     files = {"compose.yml": compose(web=web, other=other), ".env": "REDIS_PASSWORD=changeme"}
-    assert names(Site(tmp_path, files)) == ["REDIS_PASSWORD", "other"]
+    assert names(Site(tmp_path, files)) == ["REDIS_PASSWORD", "OTHER_COMMAND_PASSWORD"]
 
 
 def test_publicly_known_secrets_are_reported_without_their_values(tmp_path):
@@ -112,9 +109,9 @@ def test_secrets_in_an_env_file_are_reported_once_git_tracks_it(tmp_path):
     assert names(site) == ["JWT_SECRET"]
 
 
-def test_only_required_secrets_are_reported_as_empty(tmp_path):
-    needed = ["APP_KEY", "JWT_SECRET", "ENCRYPTION_KEY", "ADMIN_PASSWORD"]
-    others = ["SMTP_PASSWORD", "OPENAI_KEY", "GITHUB_ID", "GITHUB_SECRET", "SENTRY_TOKEN"]
+def test_an_empty_secret_is_reported_unless_its_feature_is_off(tmp_path):
+    needed = ["APP_KEY", "JWT_SECRET", "ENCRYPTION_KEY", "ADMIN_PASSWORD", "UPLOAD_TOKEN"]
+    others = ["SMTP_PASSWORD", "OPENAI_API_KEY", "GITHUB_ID", "GITHUB_SECRET"]
     web = {**WEB, "environment": dict.fromkeys(needed + others, "")}
     assert names(Site(tmp_path, {"compose.yml": compose(web=web)})) == needed
 

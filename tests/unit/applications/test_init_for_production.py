@@ -51,5 +51,7 @@ def test_init_creates_a_dotenv_only_if_the_image_needs_its_secret(
 
 @pytest.mark.parametrize(("pin", "count"), [("1234", 1), ("905172", 0)])
 def test_a_commonly_used_pin_is_reported(tmp_path, pin, count):
-    site = Site(tmp_path, {"compose.yml": compose(web={**WEB, "environment": {"APP_PIN": pin}})})
+    site = Site(
+        tmp_path, {"compose.yml": compose(web={**WEB, "env_file": "a"}), "a": f"APP_PIN={pin}"}
+    )
     assert len(site.of_rule("secret-known")) == count

@@ -116,9 +116,10 @@ def test_a_plain_stack_file_publishes_no_database():
     assert published(released_case("compose_cases/database-ports")) == []
 
 
-def test_the_password_of_a_database_with_a_port_is_reported():
+def test_the_password_of_a_database_with_a_public_port_is_reported():
     file = Path(__file__).parents[1] / "compose_cases/database-ports/docker-stack.yml"
-    (finding,) = application_lint.check([file], Definition(), {})
+    assert application_lint.check([file], Definition(), {}) == []
+    (finding,) = application_lint.check([file], Definition(public_ports={"db": [5432]}), {})
     assert (finding.rule, "POSTGRES_PASSWORD" in finding.problem) == ("secret-known", True)
 
 
