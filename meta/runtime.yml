@@ -22,6 +22,7 @@ action_groups:
     - _node_checkup
     - _node_drain
     - _postgres_seed
+    - _private_site
     - _project_owners
     - _recovery_data
     - _recovery_state

@@ -37,6 +37,7 @@
   ansible.builtin.import_playbook: release.yml
   vars:
     release_probe: true
+    release_closes: "{{ close | default(false) if 'close' in hostvars.localhost.preflight_command_line.typed else false }}"
     release_pull: "{{ tag is not defined }}"
 
 # Also on a node without backups, because the owner may add them later.
@@ -62,3 +63,14 @@
   tasks:
     - name: Wait for the certificates, and print the new URLs
       ansible.builtin.include_tasks: tasks/certificates.yml
+
+# Only a terminal gets a link, so that no pipeline's log has one.
+- name: Print the links of private sites
+  hosts: "{{ lookup('monsterstack.swarm._release_plays', 'link_hosts') }}"
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  tags: [stack]
+  tasks:
+    - name: Print each link, and offer to open the site
+      ansible.builtin.include_tasks: tasks/private_links.yml

@@ -342,3 +342,14 @@
         lines: "{{ lookup('monsterstack.swarm._context', 'urls') }}"
       when: not ansible_check_mode
       tags: [stack]
+
+# Only a terminal gets a link, so that no pipeline's log has one.
+- name: Print the links of private sites
+  hosts: "{{ lookup('monsterstack.swarm._release_plays', 'link_hosts') }}"
+  become: true
+  gather_facts: false
+  vars_files: [vars/common.yml]
+  tags: [stack]
+  tasks:
+    - name: Print each link, and offer to open the site
+      ansible.builtin.include_tasks: tasks/private_links.yml

@@ -20,6 +20,8 @@
 playbooks:
   site.yml: sets up the servers, and releases all stacks
   rolling_update.yml: builds and releases a new version of a stack
+  link.yml: prints the link that lets a browser into a private site
+  open.yml: checks a private site, and opens it to everybody
   rehearse.yml: tries a release in staging, on production's data
   upgrade_database.yml: copies a PostgreSQL service into a new major version
   rollback.yml: rolls back to an earlier release
@@ -81,6 +83,13 @@ command_groups:
       examples: [apply --dry-run, apply]
       details: It installs Docker, forms the swarm, starts the registry, and applies the rest of the inventory.
         Running stacks keep their tags, so release changed sources with 'deploy'.
+    link:
+      examples: [link]
+      details: Whoever has the link can visit the site. Webhooks and other clients without cookies need their address
+        under `private_allow` in definition.yml.
+    open:
+      examples: [open --dry-run, open]
+      details: It lists all that is still wrong, and opens only a sound site. Afterwards, commit the changed file.
     add: {examples: [add ../blog blog.example.com]}
     add-staging: {examples: [add-staging staging.example.com]}
     adopt: {examples: [adopt shop]}
@@ -294,6 +303,7 @@ commands:
   rebalance.yml: {explains: {stack: the stack to spread; by default the first}}
   node_replace.yml: {name: node replace, required: [node], asks: true, explains: {stack: releases only this stack; by default all}}
   releases.yml: {reads: true}
+  link.yml: {reads: true}
   lint.yml: {reads: true}
   probe.yml: {reads: true}
   status.yml: {reads: true}
@@ -381,7 +391,8 @@ words:
        rebalance.yml, releases.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_secrets.yml,
        scale.yml, site.yml, start.yml, stats.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml,
        volume_import.yml, move_database.yml, volume_keep.yml, recover.yml,
-       rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml]
+       rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml,
+       link.yml, open.yml]
   stacks_dir:
     kind: path
     help: the folder with your stacks
@@ -391,7 +402,8 @@ words:
        node_remove.yml, node_replace.yml, postgres.yml, probe.yml, rebalance.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
        start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml, recover.yml,
-       rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml]
+       rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml,
+       link.yml, open.yml]
   credentials_dir:
     kind: path
     help: the folder for passwords and keys; by default credentials/ beside the inventory
@@ -402,7 +414,8 @@ words:
        registry_prune.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
        volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml, recover.yml,
-       rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml]
+       rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml,
+       link.yml, open.yml]
   tag:
     kind: text
     help: the version to release; by default the running one
@@ -427,6 +440,12 @@ words:
     kind: bool
     default: false
     help: gives the running release today's variables and secrets, and changes nothing else
+    playbooks: [rolling_update.yml]
+  close:
+    kind: bool
+    default: false
+    scoped: true
+    help: "makes an open site private again, if it has `private: true`"
     playbooks: [rolling_update.yml]
   images_from:
     kind: name
@@ -567,7 +586,8 @@ words:
        node_replace.yml, postgres.yml, rebalance.yml, recover_quorum.yml, registry_prune.yml, restart.yml,
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
        start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml,
-       volume_keep.yml, rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml]
+       volume_keep.yml, rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml,
+       link.yml, open.yml]
   recreate:
     kind: names
     asks: true
@@ -910,7 +930,8 @@ words:
        rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
        registry_prune.yml, volume_restore.yml, volume_import.yml, recover.yml, rehearse.yml, upgrade_database.yml,
-       volume_load.yml]
+       volume_load.yml,
+       open.yml]
   release_lock:
     kind: name
     asks: true

@@ -11,7 +11,11 @@ from ..module_utils.comparison import waiting
 from ..module_utils.images import standby
 from ..module_utils.images.resolution import changed_sources
 from ..module_utils.model.addresses import HOST_INFO
+from ..module_utils.model.codec import decode
+from ..module_utils.release.outcome import ReleaseOutcome
 from ..plugin_utils.output import printing
+from ..plugin_utils.release import opening
+from ..plugin_utils.release.resolved_stack import ResolvedStack
 from ..plugin_utils.release.summary import summary
 from ..plugin_utils.runtime import left_out
 from ..plugin_utils.runtime.controller_action import ControllerAction
@@ -60,6 +64,11 @@ class ActionModule(ControllerAction):
         if args["lost"]:
             text = f"The release converged, but {args['lost']} requests failed (fail_on_loss)."
             return printing.refuse(self, text)
+        if outcome and outcome.get("private") and not self._task.check_mode:
+            is_clean = opening.is_clean(
+                ResolvedStack.from_json(inputs), decode(ReleaseOutcome, outcome)
+            )
+            result["private_sites"] = {outcome["stack"]: is_clean}
         reachable = {name: host for name, host in facts.items() if name not in went_down}
         wanted = record.get("standby", args["standby"])
         if outcome and args["registry"] and not self._task.check_mode:

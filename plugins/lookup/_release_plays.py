@@ -16,6 +16,7 @@ options:
     required: true
 """
 
+import os
 from collections.abc import Mapping
 from typing import Any
 
@@ -40,5 +41,7 @@ class LookupModule(LookupBase):
             only_lints=given.get("release_do") == "lint",
             rolls_back=flag(given, "release_recorded"),
             waves=given.get("stack_recovery", {}).get("waves", ()),
+            # Ansible selects a play's hosts in its own process, which has the user's terminal.
+            in_terminal=os.isatty(0) and os.isatty(1) and "CI" not in os.environ,
         )
         return [getattr(plays, term) for term in terms]

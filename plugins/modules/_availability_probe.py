@@ -102,6 +102,9 @@ options:
           ca:
             description: Whom they trust, as a PEM text. Without it, whom this computer trusts.
             type: str
+          cookie:
+            description: The cookie that a private site lets in.
+            type: str
           verify:
             description: Whether a certificate that visitors would refuse counts as no answer.
             type: bool

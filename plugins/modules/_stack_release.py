@@ -35,6 +35,9 @@ options:
     type: str
     choices: [read, recorded, labelled, admitted, marked, restored]
     default: read
+  gate_before:
+    description: With O(release), whether the site was private before a release that has failed.
+    type: dict
   pipeline:
     description: The number of a CI pipeline, for V(admitted) and V(marked).
     type: int
@@ -196,6 +199,7 @@ def main() -> None:
             "volumes": {"type": "dict"},
             "recreate": {"type": "list", "elements": "str", "default": []},
             "release": {"type": "int"},
+            "gate_before": {"type": "dict"},
             "pipeline": {"type": "int"},
             "secret_names": {"type": "dict", "default": {}, "no_log": False},
             "replicas": {"type": "dict", "default": {}},

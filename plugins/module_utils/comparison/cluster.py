@@ -14,7 +14,7 @@ from itertools import takewhile
 from typing import Any
 
 from ..dialect import images as dialect_images
-from ..dialect import renewed
+from ..dialect import renewed, upstreams
 from ..edge import isolation, pause_notice
 from ..edge.isolation import DigestOf, Move
 from ..engine import host, stack_client
@@ -51,7 +51,8 @@ from ..release import (
 from ..release.comparison import Comparison
 from ..release.services import with_ended_workers
 from ..rollout import spread, timing, verdict
-from ..stackfile import compose, dialect, mounts, private_ports, relay, start_order
+from ..stackfile import compose, dialect, gate, mounts, private_ports, relay, start_order
+from ..stackfile.gate import Consent, Gate, Privacy
 from ..stackfile.schedule import is_cronjob
 from ..volumes import image_volumes
 
@@ -97,6 +98,9 @@ class Options:
     repeats_jobs: bool = False  # see StackConfig
     node_volumes: Sequence[str] = ()  # the names of the volumes on the nodes' disks
     network_mounts: Api = field(default_factory=dict)  # see volumes.Cluster
+    is_marked: bool = False  # the definition has `private`
+    consent: Consent = Consent.NONE
+    gate_before: Gate | None = None
 
 
 @dataclass(frozen=True)
@@ -123,6 +127,17 @@ class _StackView:
             cluster = volumes.cluster_of(stack, snapshot.nodes, snapshot.services, snapshot.tasks)
             cluster = replace(cluster, network_mounts=options.network_mounts)
         return cls(engine, stack, options, records, running, snapshot, cluster)
+
+    @property
+    def gate(self) -> Gate:
+        """The site's state before the release, which a failed one has changed already."""
+        return self.options.gate_before or Gate.of(map(labels_of, self.snapshot.services))
+
+    def gated(self, document: Api, restores: bool) -> dict[str, Any]:
+        """Return a compose file with the gate that its site has after the release."""
+        options, given = self.options, Gate.of_file(document)
+        wanted = gate.decided(self.gate, given, options.is_marked, options.consent, restores)
+        return gate.applied(self.stack, document, wanted)
 
     def summary(self) -> dict[str, Any]:
         return history.summary(self.records, self.running, self.engine.get("/secrets"))
@@ -158,6 +173,7 @@ def read(engine: Engine, params: Mapping[str, Any], docker: str = "") -> dict[st
             view, number, params.get("secret_names"), params.get("replicas")
         )
     omitted = ["stands", "relay_nodes", "unjudged", "recorded_routes", "port_findings"]
+    omitted.append("gate_before")
     if options.compose_text is not None:
         result |= encode(_compare_text(view, Tools(engine, docker)))
         omitted += VOLUME_RESULTS if options.volumes is None else ()
@@ -181,7 +197,7 @@ def _recorded_release(
     if not (kept := whole.get("compose")):
         raise NoRecordError(f"the release {number} of {stack} was recorded without its file.")
     current = (current_record(view.records) or {}).get("compose")
-    kept = postgres_backups.kept(stack, kept, current)
+    kept = postgres_backups.kept(stack, view.gated(kept, restores=True), current)
     newer = data_images.staying(
         stack, whole, current_record(view.records), view.running, view.snapshot
     )
@@ -218,7 +234,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     given_sha256 = history.given_sha256(text, options.jobs, volume_options, options.schedule)
     given, warnings = stack_client.parse_output(*tools.stack_config(text))
     written = given = jobs.with_conditions(given, text)
-    given = _with_encryption(view, given)
+    given = _with_encryption(view, view.gated(given, options.restores))
     given, port_findings, port_lines = _with_private_ports(view, text, given)
     given = _with_schedules(view, _with_images(view, given, tools), tools)
     if volume_options is not None:
@@ -267,6 +283,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     comparison = _compare_document(view, document, entries, found, steps)
     return replace(
         comparison,
+        gate_before=None if view.gate.privacy is Privacy.UNROUTED else encode(view.gate),
         text=text,
         compose=document,
         jobs=before,
@@ -279,6 +296,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         data_questions=questions,
         plan_lines=[
             *comparison.plan_lines,
+            *gate.plan_lines(view.gate, document),
             *dialect.plan_lines(given, {name: entry["action"] for name, entry in entries.items()}),
             *image_volumes.plan_lines(isolated.document, given),
             *pause_notice.lines(stack, document, entries, recorded, len(view.snapshot.nodes)),
@@ -318,6 +336,8 @@ def _with_images(view: _StackView, given: Api, tools: Tools) -> Api:
     if dialect.KEY not in given or view.options.restores:
         return given
     recorded = (current_record(view.records) or {}).get("compose") or {}
+    files = [recorded, *(record.get("compose") or {} for record in view.records)]
+    given = upstreams.prepared(given, files, view.snapshot.services, view.stack)
     images = image_configs.read(view.engine, tools, given, recorded, view.options.pulls)
     of_jobs = image_configs.read(view.engine, tools, renewed.of_jobs(given), {}, view.options.pulls)
     given = renewed.with_data_kept(view.stack, given, images | of_jobs, _volumes(view))

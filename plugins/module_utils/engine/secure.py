@@ -21,6 +21,7 @@ OPTIONS: dict[str, Any] = {
     "host": {"type": "str", "required": True},
     "ca": {"type": "str"},
     "verify": {"type": "bool", "default": True},
+    "cookie": {"type": "str", "no_log": True},
 }
 
 PARTIAL_CHAIN = 0x80000  # OpenSSL's X509_V_FLAG_PARTIAL_CHAIN, which Python names from 3.10 on
@@ -83,4 +84,7 @@ class Ways:
 
     def headers(self, node: str) -> dict[str, str]:
         """Return the extra headers that a request to this target needs."""
-        return {"Host": self._edge["host"]} if node.startswith(SCHEME) else {}
+        if not node.startswith(SCHEME):
+            return {}
+        cookie = self._edge.get("cookie")
+        return {"Host": self._edge["host"], **({"Cookie": cookie} if cookie else {})}

@@ -82,6 +82,7 @@ CHECKS: dict[str, Check] = {
             "stack-recovery": "a release of a stack whose data a recovery has not brought back yet",
             "stack-missing": "nothing; it warns of a listed stack that is not deployed",
             "release-failed": "nothing; it reports a running stack whose last release failed",
+            "site-private": "nothing; it reports a site that has not been opened",
             "service-tasks": "a service with too few tasks, or an update that stopped half-way",
             "service-drift": "nothing; it warns of a service that was changed since its release",
             "service-discovery": "a service whose name or addresses do not work on a node",
@@ -90,8 +91,8 @@ CHECKS: dict[str, Check] = {
                 "an expired node certificate, two CAs, or a registry's TLS error"
             ),
             "edge-certificates": "an expired or invalid certificate, or settings that end one",
-            "route-response": "a route that is not served, or has 5xx, a debug page or a host filter",
-            "route-browser": "nothing; it warns of what a browser meets on a new or private site",
+            "route-response": "an unserved route, or one with 5xx, a debug page or a host filter",
+            "route-browser": "opening a site whose pages fail in a browser",
             "project-host": "a route for a host name that another project's stack serves",
             "virtual-ip": "a virtual IP that no node has, or several",
             "shared-storage": "shared storage that is not writable, or that changes while in use",

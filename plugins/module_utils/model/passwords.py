@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The placeholder for a database's password.
+"""The placeholder for a database's password, and for the key of a private site's link.
 
 Plans and records have the placeholder. The controller replaces it only in secrets, and in the
 temporary file that `docker stack deploy` reads.
@@ -12,8 +12,10 @@ import re
 
 DIGITS = 48
 PASSWORD = re.compile(rf"(?<![0-9a-f])[0-9a-f]{{{DIGITS}}}(?![0-9a-f])")
-# Release records keep this form. Its group is the database's key in definition.yml.
-PLACEHOLDER = re.compile(r"\(monsterstack-password-of-([a-z0-9]+)\)")
+LINK = "private-link"  # no database has a hyphen in its key
+# Release records keep this form. Its group is LINK, or the database's key in definition.yml.
+PLACEHOLDER = re.compile(rf"\(monsterstack-password-of-([a-z0-9]+|{LINK})\)")
+LINK_KEY = f"(monsterstack-password-of-{LINK})"
 
 
 def placeholder(name: str) -> str:
@@ -32,4 +34,5 @@ def stands_for(written: str, running: str) -> bool:
 
 def as_variables(text: str) -> str:
     """Return a stack file for a deployment by hand, which fails without the passwords."""
+    text = text.replace(LINK_KEY, "${PRIVATE_LINK_KEY:?}")
     return PLACEHOLDER.sub(lambda found: f"${{{variable(found[1], 'PASSWORD')}:?}}", text)

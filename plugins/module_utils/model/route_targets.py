@@ -16,11 +16,12 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
+from .private_site import PRIVATE, cookie
+
 # Followed by a router's name. With the value "false", the router gets no requests.
 # A number is the status that its clients are meant to get.
 CHECK = "monsterstack.swarm.check."
 RELAYED = "monsterstack.swarm.relayed"  # on a service behind a relay: its original labels, as JSON
-PRIVATE = "monsterstack.swarm.private"  # on a service of a private site: the key of its link
 ANY_NAME = "route-check"  # stands for the * of a wildcard host
 
 _GUARDS = ("ipallowlist.", "ipwhitelist.", "basicauth.", "digestauth.")
@@ -59,11 +60,6 @@ class Route:
     @property
     def is_grpc(self) -> bool:
         return self.backend.startswith("h2c:")
-
-
-def private_cookie(stack: str, key: str) -> str:
-    """Return the cookie of a private site. Two stacks may share a host, so it names the stack."""
-    return f"monsterstack-private-{stack}={key}"
 
 
 def in_url(host: str) -> str:
@@ -115,7 +111,7 @@ def routes_of(stack: str, service: str, given: Mapping[str, str]) -> list[Route]
                 is_checked=is_checked,
                 is_guarded=any(key.startswith(_GUARDS) for options in used for key in options),
                 expected=int(check) if check.isdecimal() else 0,
-                cookie=private_cookie(stack, labels[PRIVATE]) if PRIVATE in labels else "",
+                cookie=cookie(stack, labels[PRIVATE]) if PRIVATE in labels else "",
             )
     return list(routes.values())
 

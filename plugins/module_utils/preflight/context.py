@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ..model import private_site
 from ..model.addresses import HOST_INFO, node_set
 from ..model.hosts import inventory_labels, node_addresses, node_specs, swarm_data_port, swarm_mtu
 from ..model.nodes import as_wanted
@@ -37,6 +38,11 @@ class Hosts:
     def facts(self, name: str | None) -> Mapping[str, Any]:
         """Return a host's result of host_info; empty if it is unreachable or was skipped."""
         return self.variables.get(name or "", {}).get(HOST_INFO) or {}
+
+    def is_private(self, stack: str) -> bool:
+        """Return whether a stack runs as a private site."""
+        running = (self.facts(self.primary).get("stacks") or {}).get(stack) or {}
+        return private_site.runs_private(running.get("services") or {})
 
     def present(self, nodes: Sequence[str]) -> list[str]:
         """Return `nodes` without those that do not respond or are in no swarm."""
@@ -165,19 +171,29 @@ def dead_holders(
 
 
 def endpoint(
-    run: RunContext, values: Values, hosts: Hosts, inputs: Mapping[str, Any], ca: str
+    run: RunContext,
+    values: Values,
+    hosts: Hosts,
+    inputs: Mapping[str, Any],
+    ca: str,
+    link_key: str | None = None,
 ) -> Endpoint:
-    """Build a stack's Endpoint. Without the edge's `ca`, certificates are not verified."""
+    """Build a stack's Endpoint. Without the edge's `ca`, certificates are not verified.
+
+    A private site is reached through the edge only with its `link_key`.
+    """
     name, port, present = inputs["name"], inputs["port"], hosts.present(run.nodes)
     running = hosts.facts(hosts.primary).get("stacks") or {}
     addresses = node_addresses(hosts.variables, present, run.asked_by)
     # This service's labels route the stack's clients to the edge's maintenance page.
     closed = f"{name}-maintenance" in running.get("", {}).get("services", {})
+    closed = closed or (hosts.is_private(name) and not link_key)
     way = None
     if inputs["routes"] and inputs["open_host"] and not closed:
         entries = [one.partition("/")[0] for one in run.virtual_addresses]
         entries = entries or [addresses[one] for one in hosts.edge if one in addresses]
         way = {"addresses": entries, "host": inputs["open_host"], "ca": ca, "verify": bool(ca)}
+        way |= {"cookie": private_site.cookie(name, link_key)} if link_key else {}
     edge_runs = hosts.primary is None or EDGE in running
     edge = way if edge_runs else None
     everywhere = {

@@ -18,6 +18,7 @@ from ..images import standby
 from ..lint.container_data import RUNNING_FACT, running_tasks
 from ..model import run_labels
 from ..model.api import Api
+from ..model.private_site import PRIVATE
 from ..nodes import single_points
 from ..protections.stacks import read_protections
 from ..records import history
@@ -92,7 +93,7 @@ def _summarise_releases(
 
 
 def service_facts(services: Sequence[Api]) -> dict[str, Any]:
-    """Return host.summarise_services, with the keys that the check of container data needs."""
+    """Return host.summarise_services, with `private` and the keys for container data."""
     stacks = host.summarise_services(services)
     for service in services:
         spec = service["Spec"]
@@ -101,6 +102,8 @@ def service_facts(services: Sequence[Api]) -> dict[str, Any]:
             facts = stacks[stack]["services"][spec["Name"].removeprefix(f"{stack}_")]
             if disposable := disposable_paths(labels):
                 facts["disposable"] = disposable
+            if PRIVATE in labels:
+                facts["private"] = True
             placement = (spec.get("TaskTemplate") or {}).get("Placement") or {}
             if constraints := placement.get("Constraints"):
                 facts["constraints"] = constraints

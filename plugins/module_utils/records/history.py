@@ -17,6 +17,7 @@ from ..model.codec import encode
 from ..model.held import resumed
 from ..model.ignored import IGNORED
 from ..model.modes import mode_name
+from ..model.private_site import PRIVATE, without_gate
 from ..model.references import familiar, parse_reference
 from ..stackfile import compose, mounts
 from ..stackfile.schedule import is_cronjob
@@ -82,6 +83,7 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
     {volumes (names by path), has_data (whether it can write)}. A stopped service is described as
     it will be once started. The database proxy may have {replaced}: see model/replaced.py.
     A service has {halted} while volume_keep.yml copies its data, or {copied} after a move.
+    The routed services of a private site have {private}.
     """
     state: dict[str, dict[str, Any]] = {}
     for service in services:
@@ -110,6 +112,8 @@ def running_state(services: Iterable[Api], stack: str) -> dict[str, dict[str, An
             ],
             **_data_of(spec),
         }
+        if PRIVATE in (spec.get("Labels") or {}):
+            state[short_name(stack, spec["Name"])]["private"] = True
         if stopped.is_halted(spec):
             state[short_name(stack, spec["Name"])]["halted"] = True
         if fingerprint := stopped.copied(service["Spec"]):
@@ -245,8 +249,8 @@ def _undo_target(record: Record, records: Sequence[Record], restores: int) -> in
 
 
 def definition(record: Record) -> tuple[Any, Any]:
-    """Return all that a rollback restores: not replica counts, and not the values of secrets."""
-    parts = configurations(record["compose"]) if record.get("compose") else {}
+    """Return all that a rollback restores: not replica counts, secrets' values or the gate."""
+    parts = configurations(without_gate(record["compose"])) if record.get("compose") else {}
     return record["images"], {
         name: (body, {**used, "secrets": sorted(used["secrets"])})
         for name, (body, used) in parts.items()

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import Any, Literal, TypedDict
 
 from ..model.api import Api
+from ..model.private_site import is_gate_label
 from ..model.references import parse_reference
 from ..records.history import (
     config_hashes,
@@ -31,6 +32,8 @@ MOST_NAMED = 12
 ENDED = "ended"
 # The settings that hold values, as changed_settings begins their names.
 VALUES = ("environment ", "secrets ")
+# All labels of a private site count as this one setting.
+GATE = "who may visit"
 
 
 Action = Literal["new", "changed", "unchanged", "removed"]
@@ -108,8 +111,21 @@ def changed_settings(before: Api, after: Api) -> dict[str, list[str]]:
     found: dict[str, list[str]] = {}
     for name in old.keys() & new.keys():
         was, now = _settings_by_name(*old[name]), _settings_by_name(*new[name])
-        found[name] = sorted(key for key in {*was, *now} if was.get(key) != now.get(key))
+        found[name] = sorted(
+            {_setting(key) for key in {*was, *now} if was.get(key) != now.get(key)}
+        )
     return found
+
+
+def _setting(name: str) -> str:
+    return GATE if is_gate_label(name.removeprefix("deploy.labels ")) else name
+
+
+def changes_more_than_gate(entry: ServiceChange) -> bool:
+    """Return whether a release does more to a service than to open or close its routes."""
+    is_alike = entry["changes"] == [GATE] if "config" in entry["reasons"] else True
+    is_kept = entry["action"] in ("changed", "unchanged") and not entry["unjudged"]
+    return not (is_kept and is_alike and set(entry["reasons"]) <= {"config", "drift", ENDED})
 
 
 def _settings_by_name(body: Api, definitions: Api) -> dict[str, list[Any]]:

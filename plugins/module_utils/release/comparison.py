@@ -31,6 +31,7 @@ class Comparison:
     unjudged: list[str] = field(default_factory=list)  # they differ from the last good release
     # With unjudged services, the encoded RouteResults of the last good release.
     recorded_routes: list[dict[str, Any]] = field(default_factory=list)
+    gate_before: dict[str, str] | None = None  # the encoded Gate of a site that runs
 
     # The stack file.
     text: str = ""

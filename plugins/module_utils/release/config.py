@@ -10,6 +10,7 @@ from typing import Any
 
 from ..dialect.supplied import Places
 from ..stackfile import objects
+from ..stackfile.gate import Consent
 from ..stackfile.routes import EDGE
 
 
@@ -48,6 +49,8 @@ class StackConfig:
     data_folders: dict[str, str] = field(default_factory=dict)  # local paths by volume
     compose_paths: list[str] = field(default_factory=list)  # the plain stack files
     public_ports: dict[str, Any] = field(default_factory=dict)
+    private: bool = False  # a site that does not run yet starts private
+    consent: Consent = Consent.NONE
     is_preview: bool = False  # a further instance of another stack
     recorded: int = 0
     values_only: Places | None = None  # the running release changes only in these places

@@ -203,7 +203,7 @@ def stack_inputs(
         before=definition.before,
         hooks=definition.hooks,
         lint=definition.lint,
-        routes=labels_of(name, definition.routes) if edge else None,
+        routes=labels_of(name, definition.routes, definition.private_allow) if edge else None,
         hosts=[typed(str(route["host"])) for route in definition.routes],
         open_host=open_host(definition.routes),
         recorded=recorded,

@@ -13,6 +13,7 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from ..model.modes import RUNS_ONCE
+from ..model.private_site import without_gate
 from ..model.references import familiar, parse_reference
 from ..records import history
 from ..records.stored import Record
@@ -156,7 +157,7 @@ def _content(
 ) -> dict[str, tuple[Any, str]]:
     # A secret's name is made from its value.
     secrets = {k: v if k in checked else None for k, v in (document.get("secrets") or {}).items()}
-    hashes = history.config_hashes({**document, "secrets": secrets})
+    hashes = history.config_hashes({**without_gate(document), "secrets": secrets})
     # Jobs are left out, because an earlier record may still list them as services.
     return {
         name: (body.get("image"), hashes[name])

@@ -91,6 +91,7 @@ class ReleaseOutcome:
     failure: list[str] = field(default_factory=list)
     in_step: bool = False  # the release ended in a step before the deployment
     writes: Writes = Writes.UNKNOWN  # to the copy of a database that the release moves
+    private: bool = False
 
     @property
     def good(self) -> bool:
@@ -158,6 +159,7 @@ class ReleaseOutcome:
             ports=convergence.get("ports") or {},
             routes=routes,
             remarks=remarks,
+            private=plan.private,
             failure=[] if plan.dry else failure,
         )
 

@@ -96,7 +96,8 @@ def differences(wanted: Api, running: Api, networks: Mapping[str, str]) -> list[
         if name and not (ours and theirs):
             lines.append(f"{key} {name}: only in the {'file' if ours else 'cluster'}")
             continue
-        if key == "environment" and passwords.stands_for(ours.get("", ""), theirs.get("", "")):
+        has_text = key in ("environment", "deploy.labels")
+        if has_text and passwords.stands_for(ours.get("", ""), theirs.get("", "")):
             continue
         for place in sorted(ours.keys() | theirs.keys()):
             values = [side.get(place) for side in (ours, theirs)]

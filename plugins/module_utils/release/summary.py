@@ -8,6 +8,7 @@ import shlex
 from collections.abc import Container, Iterable, Mapping
 from typing import Any
 
+from ..model import private_site
 from ..model.addresses import HOST_INFO, reached_at, with_port
 from ..model.codec import decode
 from ..model.detail import Detail
@@ -205,4 +206,21 @@ def release_summary(
         and not (requested or (files.get("routes") and (dry or not deployed)))
     ):
         lines.append("  no request was tested: add `smoke` to definition.yml")
-    return lines
+    return lines + _privacy(stack, bool(result.get("private")), files, running)
+
+
+def _privacy(
+    stack: str, is_private: bool, files: Mapping[str, Any], running: Mapping[str, Any]
+) -> list[str]:
+    """Say that a site is private, or that its mark has no effect because it is open."""
+    if is_private:
+        ports = " Its public ports are open all the same." if files.get("public_ports") else ""
+        return [f"stack {stack}: {private_site.advice(stack)}{ports}"]
+    was_private = private_site.runs_private(running.get("running") or {})
+    if was_private or not (files.get("private") and files.get("routes")):
+        return []
+    return [
+        f"Warning: {stack} has `private: true`, but its site has been opened, and stays open. Pull "
+        "or delete that key. To close the site again, run: "
+        f"ansible-playbook rolling_update.yml -e stack={stack} -e close=true"
+    ]

@@ -32,6 +32,7 @@ class Release:
     services: dict[str, dict[str, object]]
     put_back: dict[str, Any] | None = None
     routes: list[dict[str, Any]] = field(default_factory=list)
+    private: bool = False
 
     @classmethod
     def of(cls, outcome: ReleaseOutcome) -> Release:
@@ -47,6 +48,7 @@ class Release:
             services={name: {key: full[key] for key in keys} for name, full in services.items()},
             put_back=encode(outcome.rollback) if outcome.rollback else None,
             routes=outcome.routes,
+            private=outcome.private,
         )
 
 

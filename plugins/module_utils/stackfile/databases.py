@@ -72,7 +72,7 @@ def secret_with_passwords(content: objects.Content, stack: str, key: str) -> obj
 
 def is_key_of(text: str, stack: str, key: str) -> bool:
     """Return whether a stack file was released with `key`, according to its secrets' names."""
-    values = secret_values(stack, passwords.PLACEHOLDER.findall(text), key)
+    values = secret_values(stack, {*passwords.PLACEHOLDER.findall(text)} - {passwords.LINK}, key)
     return all(name in text for name in objects.full_names(stack, values, key).values())
 
 

@@ -15,6 +15,7 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ..model.private_site import ALLOW
 from ..model.route_targets import CHECK
 from .route_claims import FORMS, PAGES
 from .route_labels import (
@@ -54,7 +55,9 @@ def open_host(routes: Iterable[Mapping[str, Any]]) -> str:
     return next(whole, "")
 
 
-def labels_of(stack: str, routes: Iterable[Mapping[str, Any]]) -> dict[str, dict[str, str]]:
+def labels_of(
+    stack: str, routes: Iterable[Mapping[str, Any]], private_allow: Iterable[str] = ()
+) -> dict[str, dict[str, str]]:
     """{service: {label: value}} for the routes of a definition.yml.
 
     Names begin with the stack's, so that two stacks or instances never share a router.
@@ -84,7 +87,8 @@ def labels_of(stack: str, routes: Iterable[Mapping[str, Any]]) -> dict[str, dict
             labels[f"{EDGE_ONLY}{route['port']}"] = "true"
         elif route.get("edge_only") is not None:
             labels.setdefault(f"{EDGE_ONLY}{route['port']}", "false")
-    return {service: balanced(labels) for service, labels in result.items()}
+    listed = {ALLOW: text} if (text := ",".join(without_gateways(private_allow))) else {}
+    return {service: balanced(labels | listed) for service, labels in result.items()}
 
 
 def edge_only_ports(labels: Mapping[str, str], setting: bool) -> set[int]:
@@ -203,7 +207,7 @@ def _with_time_limit(name: str, labels: Mapping[str, str], wait: str) -> dict[st
     """
     router, service = f"traefik.http.routers.{name}", f"traefik.http.services.{name}"
     rule = labels[f"{router}.rule"]
-    route = {**labels, f"{router}.priority": str(_priority(labels, name))}
+    route = {**labels, f"{router}.priority": str(priority(labels, name))}
     forms = {
         f"{part}{FORMS}{label.removeprefix(part)}": value
         for part in (router, service)
@@ -220,10 +224,10 @@ def _with_time_limit(name: str, labels: Mapping[str, str], wait: str) -> dict[st
     }
 
 
-def _priority(labels: Mapping[str, str], router: str) -> int:
+def priority(labels: Mapping[str, str], router: str) -> int:
     """Return a router's priority; the highest wins. The default is the rule's byte length."""
     label = f"traefik.http.routers.{router}"
-    return int(labels.get(f"{label}.priority") or len(labels[f"{label}.rule"].encode()))
+    return int(labels.get(f"{label}.priority") or 0) or len(labels[f"{label}.rule"].encode())
 
 
 def _true(value: Any) -> bool:
@@ -260,14 +264,14 @@ def closed(
     priorities: dict[str, int] = {}
     for route_labels in routes.values():
         for router, rule in rules_of(route_labels).items():
-            priorities[rule] = _priority(route_labels, router) + 1
-    for number, (rule, priority) in enumerate(priorities.items(), 1):
+            priorities[rule] = priority(route_labels, router) + 1
+    for number, (rule, rank) in enumerate(priorities.items(), 1):
         router = f"traefik.http.routers.{name}" + (f"-{number}" if number > 1 else "")
         exempt = "".join(f" && !ClientIP(`{network}`)" for network in others)
         labels |= {
             # Brackets make the rule differ from the stack's, which no other service may have.
             f"{router}.rule": f"({rule}){exempt}",
-            f"{router}.priority": str(priority),
+            f"{router}.priority": str(rank),
             f"{router}.service": "pages@file",
         }
         if message:

@@ -25,6 +25,7 @@ from ...module_utils.jobs.schedules import without_replicas
 from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.model.codec import decode, encode
 from ...module_utils.model.hosts import probe_origin
+from ...module_utils.model.passwords import LINK_KEY
 from ...module_utils.model.references import parse_reference
 from ...module_utils.model.registries import OWN_PORT, image_in, read_logins
 from ...module_utils.model.run import (
@@ -55,6 +56,7 @@ from ...module_utils.stackfile.compose import parse
 from ...module_utils.stackfile.compose_values import ComposeError
 from ...module_utils.stackfile.definition import VARIABLE, inventory_variable
 from ...module_utils.stackfile.definition_data import CarriedKeys, Definition
+from ...module_utils.stackfile.gate import Consent
 from ...module_utils.stackfile.relay import Edge
 from ...module_utils.stackfile.routes import EDGE
 from ..backup import rehearsal
@@ -133,7 +135,9 @@ class Context:
     @cached_property
     def endpoint(self) -> Endpoint:
         ca = self._edge_ca() if self.stack.routes else ""
-        return endpoint(self.run, self.values, self.hosts, self.inputs, ca)
+        may_be_private = self.stack.definition.private or self.hosts.is_private(self.run.stack)
+        key = self.link_key if may_be_private else None
+        return endpoint(self.run, self.values, self.hosts, self.inputs, ca, key)
 
     @cached_property
     def stacks(self) -> Stacks:
@@ -352,6 +356,7 @@ class Context:
             # The routes of the edge come with the first release after an adoption.
             cluster={} if values.get("release_do") == "adopt" else self.for_template,
             schedule=stack.definition.schedule,
+            consent=self._consent,
             is_preview=asked.name != asked.folder,
             recorded=stack.recorded["number"] if recorded else 0,
             values_only=self._value_places,
@@ -372,6 +377,21 @@ class Context:
             is_update=pulls and not self.run.services,
             pipeline=whole(values.get("pipeline_number", 0)),
         )
+
+    @property
+    def _consent(self) -> Consent:
+        if flag(self.values, "release_opens"):
+            return Consent.OPEN
+        return Consent.CLOSE if flag(self.values, "release_closes") else Consent.NONE
+
+    @property
+    def link_key(self) -> str | None:
+        """The key of a private site's link, or None if this controller lacks the credentials."""
+        stored = os.path.exists(os.path.join(self._folders.credentials, "secret_key"))
+        if not (stored or "secret_key" in self.values.raw):
+            return None
+        key = str(self.values.strictly("__secret_key"))
+        return databases.with_passwords(LINK_KEY, self.run.stack, key)
 
     @property
     def _release_images(self) -> dict[str, str]:

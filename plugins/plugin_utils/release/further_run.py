@@ -24,10 +24,15 @@ _RECAP = re.compile(r".* : \S*ok=\d+ .*changed=|\S*Finished in \d+ s")
 _PROMPTS = ("ask_pass", "ask_vault_pass", "become_ask_pass")
 
 
-def check_options() -> None:
-    """Raise ValueError if a further run would ask for a password, as it has no terminal."""
+def is_possible() -> bool:
+    """Return whether a further run needs no typed password. It has no terminal."""
     asks = any(one.endswith("prompt") for one in _compat.cli_option("vault_ids") or ())
-    if asks or any(map(_compat.cli_option, _PROMPTS)):
+    return not (asks or any(map(_compat.cli_option, _PROMPTS)))
+
+
+def check_options() -> None:
+    """Raise ValueError unless a further run is possible."""
+    if not is_possible():
         raise ValueError(
             "This command starts further runs, which cannot ask for a password. Name a file with "
             "ANSIBLE_VAULT_PASSWORD_FILE or ANSIBLE_BECOME_PASSWORD_FILE in the environment."

@@ -21,16 +21,22 @@ from ...module_utils.lint import database_images, hidden_code
 from ...module_utils.model.codec import decode
 from ...module_utils.model.references import REFERENCE
 from ...module_utils.records import pipelines
-from ...module_utils.release import database_move, move_record, outage, values_only
+from ...module_utils.release import changes, database_move, move_record, outage, values_only
 from ...module_utils.release.comparison import Comparison
 from ...module_utils.release.config import Purpose, ReleaseRequest
 from ...module_utils.release.plan import Inspect, LintResult, ReleasePlan, file_head, lint_options
 from ...module_utils.stackfile import compose
 from ...module_utils.stackfile.compose_values import ComposeError
+from ...module_utils.stackfile.gate import Consent
 from ...module_utils.stackfile.schedule import Schedule, ScheduleError, is_cronjob
 from ...module_utils.volumes import image_volumes
 from . import volume_commands
 from .remote_manager import RemoteManager, image_request
+
+UNMARKED = (
+    "close: the site has no mark, so a recovery would open it again. Write `private: true` into "
+    "its definition.yml, or for an instance into its entry of `stacks`."
+)
 
 
 class RejectedError(Exception):
@@ -75,6 +81,8 @@ class Planner:
     def plan(self, text: str, digest_of: DigestOf) -> Planned:
         """Plan the rendered `text`. The lint waits if the nodes must be inspected first."""
         manager, request, config = self._manager, self._request, self._request.config
+        if config.consent is Consent.CLOSE and not config.private:
+            raise RejectedError(UNMARKED)
         if not config.is_from_record:
             self._expect_file(text)
         checks_order = request.purpose is Purpose.RELEASE and config.pipeline and not config.force
@@ -95,6 +103,8 @@ class Planner:
             )
             if returning := database_move.returns(config, compared.compose, moved):
                 raise RejectedError("\n".join(returning))
+        if config.consent is Consent.OPEN:
+            _reject_unchecked_changes(config.name, compared)
         if lines and not compared.deploy_needed:
             lines.append("Nothing else differs. To go further back, choose one with -e release=N.")
         inspect = Inspect.of(request, compared)
@@ -169,6 +179,20 @@ class Planner:
         self._manager.expect(*map(image_request, filter(REFERENCE.fullmatch, images)))
 
 
+def _reject_unchecked_changes(stack: str, compared: Comparison) -> None:
+    """Open only what runs, because the checks have seen nothing else. Raises RejectedError."""
+    waiting = {
+        n: entry for n, entry in compared.plan.items() if changes.changes_more_than_gate(entry)
+    }
+    if waiting:
+        lines = [
+            f"The site stays as it is, because {stack} does not run what its files say:",
+            *(f"  {line}" for line in changes.lines(waiting)),
+            f"Release that first: ansible-playbook rolling_update.yml -e stack={stack}",
+        ]
+        raise RejectedError("\n".join(lines))
+
+
 def _usual_requests(request: ReleaseRequest) -> list[str]:
     """Return what the comparison and the lint read of any stack."""
     mine, get = stack_filter(request.config.name), observation.request
@@ -232,4 +256,6 @@ def _comparison_options(
         encrypts=config.encryption,
         pulls=_pulls(request),
         repeats_jobs=config.repeats_jobs,
+        is_marked=config.private,
+        consent=config.consent,
     ), lines

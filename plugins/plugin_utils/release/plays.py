@@ -19,6 +19,7 @@ from ...module_utils.stackfile.schedule import LABEL
 NO_HOST = "all:!all"  # Ansible rejects an empty list of hosts
 # Where site.yml releases several stacks, a host of the first group stands for each.
 SEVERAL, PRIMARY = "several_stacks", "swarm_primary"
+NOTHING = "nothing_to_release"  # open.yml makes this group for a site that is open already
 
 Groups = Mapping[str, Sequence[str]]
 Hosts = list[str] | str
@@ -41,10 +42,13 @@ class ReleasePlays:
     only_lints: bool = False
     rolls_back: bool = False
     waves: Sequence[Sequence[str]] = ()  # the stacks of a recovery, in the order of their releases
+    in_terminal: bool = False
 
     @property
     def stack_hosts(self) -> str:
         """The group whose hosts each release one stack."""
+        if NOTHING in self.groups:
+            return NO_HOST
         return next((name for name in (SEVERAL, PRIMARY) if name in self.groups), NO_HOST)
 
     @property
@@ -63,7 +67,7 @@ class ReleasePlays:
 
     @property
     def timer_hosts(self) -> Hosts:
-        has_work = bool(self.hostvars) and not self.only_lints
+        has_work = bool(self.hostvars) and not (self.only_lints or NOTHING in self.groups)
         return (job_hosts(self.hostvars, self.groups) if has_work else []) or NO_HOST
 
     @property
@@ -97,6 +101,16 @@ class ReleasePlays:
     @property
     def clean_up_hosts(self) -> Hosts:
         return list(self.clean_ups) or NO_HOST
+
+    @property
+    def private_sites(self) -> dict[str, bool]:
+        """The stacks with a private site, and whether their release has left nothing to correct."""
+        found = (one.get("private_sites", {}) for one in self._registered("release_summary"))
+        return {stack: is_clean for sites in found for stack, is_clean in sites.items()}
+
+    @property
+    def link_hosts(self) -> Hosts:
+        return PRIMARY if self.in_terminal and self.private_sites else NO_HOST
 
     def _registered(self, variable: str) -> list[Mapping[str, Any]]:
         """Return each stack's result of that name. A stack whose release has failed has {}."""

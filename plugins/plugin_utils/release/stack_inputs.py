@@ -49,7 +49,7 @@ from ...module_utils.stackfile.route_values import observed_gateways, without_ga
 from ...module_utils.stackfile.routes import EDGE, labels_of
 from ...module_utils.stackfile.schema import as_list
 from .. import _compat
-from ..applications import env_advice, on_server, public_secrets, unbuilt_files
+from ..applications import env_advice, on_server, public_secrets, unbuilt_files, upstreams
 from ..applications import lint as application_lint
 from ..databases import postgres
 from ..output import printing
@@ -267,6 +267,9 @@ def describe(
             Path(os.path.normpath(stored.root / key)): text.encode().decode("utf-8-sig")
             for key, text in stored.texts.items()
         }
+        plain.read.document = upstreams.noted(
+            plain.read.document, paths, definition, known_values, copies
+        )
         linted = application_lint.check(paths, definition, known_values, copies)
         if not running.get("running"):  # the data of a running stack depends on its secrets
             linted += public_secrets.check(paths, definition, known_values, copies)
@@ -376,8 +379,8 @@ def _read_definition(
 
 
 def _without_gateways(definition: Definition, variables: Mapping[str, Any]) -> Definition:
-    """Take the addresses from which the nodes' IPv6 clients arrive out of the routes' `allow`."""
-    if not any(route.get("allow") for route in definition.routes):
+    """Take the addresses from which the nodes' IPv6 clients arrive out of the allow lists."""
+    if not (definition.private_allow or any(route.get("allow") for route in definition.routes)):
         return definition
     hosts = (variables.get("groups") or {}).get("all") or ()
     gateways = observed_gateways(variables["hostvars"][host].get(HOST_INFO) or {} for host in hosts)
@@ -387,7 +390,8 @@ def _without_gateways(definition: Definition, variables: Mapping[str, Any]) -> D
         else route
         for route in definition.routes
     ]
-    return replace(definition, routes=routes)
+    listed = without_gateways(definition.private_allow, gateways)
+    return replace(definition, routes=routes, private_allow=listed)
 
 
 def _resolve_stack(
@@ -406,7 +410,10 @@ def _resolve_stack(
     )
     templar, env = with_env(templar, stack, content)
     definition, invalid = _read_definition(loader, templar, stack["file"])
-    definition = instances.with_domain(definition, entry_of(name, templar).domain)
+    entry = entry_of(name, templar)
+    definition = instances.with_domain(definition, entry.domain)
+    if entry.private is not None:
+        definition = Definition.of({**definition.written, "private": entry.private})
     if definition.databases:
         invalid += postgres.check_databases(templar, stack, definition)
     described = describe(templar, stack, definition, asked, running, edge)

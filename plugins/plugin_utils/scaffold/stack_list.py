@@ -16,19 +16,23 @@ from ...module_utils.preflight.stacks import LIST
 Entry = str | bool | list[str] | Mapping[str, "Entry"]
 
 
-def with_entry(inventory: Path, entry: Entry) -> tuple[Path, str]:
-    """Return the file that sets the list, and its new text. Raises OSError and ValueError."""
+def lists_in(inventory: Path) -> list[tuple[Path, str, yaml.Node]]:
+    """Return each file that sets the list, with its text and the list. Raises OSError."""
     variables = inventory / "group_vars"
     files = [*variables.glob("all.y*ml"), *variables.glob("all/**/*.y*ml")]
     texts = {file: file.read_bytes().decode(errors="replace") for file in files}
-    found = [(file, node) for file, text in texts.items() if (node := _list_in(text))]
-    written = _flow(entry)
-    if len(found) == 1 and isinstance(node := found[0][1], yaml.SequenceNode) and node.value:
-        file = found[0][0]
-        text = inserted(texts[file], node, written)
+    return [(file, text, node) for file, text in texts.items() if (node := _list_in(text))]
+
+
+def with_entry(inventory: Path, entry: Entry) -> tuple[Path, str]:
+    """Return the file that sets the list, and its new text. Raises OSError and ValueError."""
+    variables, found, written = inventory / "group_vars", lists_in(inventory), _flow(entry)
+    if len(found) == 1 and isinstance(node := found[0][2], yaml.SequenceNode) and node.value:
+        file, old, _node = found[0]
+        text = inserted(old, node, written)
         # Anchors and block scalars can move the insertion, so the result is read again.
         with suppress(yaml.YAMLError):
-            before, after = (yaml.load(one, yaml.BaseLoader) for one in (texts[file], text))
+            before, after = (yaml.load(one, yaml.BaseLoader) for one in (old, text))
             if after == {**before, LIST: [*before[LIST], yaml.load(written, yaml.BaseLoader)]}:
                 return file, text
     raise ValueError(

@@ -64,6 +64,8 @@ def plan(
     lines.append(
         f"To read or change them, run `monsterstack env list` or `set` with --stack {name}"
     )
+    if domain and not (listed or is_public):
+        lines.append(f"Its site starts private. To see it, run `monsterstack link --stack {name}`.")
     findings = list(_built_in(home, production))
     if listed and not own.texts:
         text = f"if {name} ran with the passwords of {production.name}, its databases keep those"

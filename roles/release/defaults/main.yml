@@ -13,3 +13,7 @@ release_pull: false
 release_keeps_images: false
 # Take replica counts from extra variables that are named after services: -e frontend=6.
 release_scaled: false
+# Open a private site, and reject a release that changes more than that.
+release_opens: false
+# Make an open site private again.
+release_closes: false

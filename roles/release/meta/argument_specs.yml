@@ -30,6 +30,14 @@ argument_specs:
         type: bool
         default: false
         description: Whether to reject a release that changes the image of a running service.
+      release_opens:
+        type: bool
+        default: false
+        description: Whether to open a private site, and to reject a release that changes more than that.
+      release_closes:
+        type: bool
+        default: false
+        description: Whether to make an open site private again.
       release_scaled:
         type: bool
         default: false

@@ -24,6 +24,7 @@
         release: "{{ stack_plan.work.current.number }}"
         volumes: "{{ stack_plan.request.config.volumes }}"
         recreate: "{{ stack_plan.obstacles.services | default([]) }}"
+        gate_before: "{{ stack_plan.gate_before | default(omit, true) }}"
       register: __stack_last
 
     - name: Rollback | Restore its stack file

@@ -1,0 +1,131 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""_private_site: see the module of that name for its documentation."""
+
+from __future__ import annotations
+
+import os
+from functools import cached_property, partial
+from pathlib import Path
+from typing import Any
+
+from ..module_utils.engine import private_files
+from ..module_utils.model.findings import Finding
+from ..module_utils.stackfile.gate import Privacy
+from ..plugin_utils.output import printing, questions
+from ..plugin_utils.preflight.context import OURS, Context
+from ..plugin_utils.preflight.skip_checks import skip_checks
+from ..plugin_utils.release import further_run, opening
+from ..plugin_utils.release.stack_role import StackAction
+from ..plugin_utils.scaffold import private_mark
+from ..plugin_utils.stackfile.selection import entry_of
+
+# A further run gets this run's options, and these would make it more than an opening.
+PLAIN = {"pull": "false", "canary": "false", "values_only": "false", "close": "false"}
+
+
+class ModuleError(Exception):
+    """The manager could not read the site."""
+
+
+class ActionModule(StackAction):
+    """No result of this action has the link, which only the screen gets."""
+
+    def work(self) -> dict[str, Any]:
+        self._stack, step = str(self._task.args["stack"]), self._task.args["step"]
+        steps = {
+            "link": self._link,
+            "offer": self._offer,
+            "check": self._check,
+            "unmark": self._unmark,
+        }
+        try:
+            return {"changed": False, **steps[step]()}
+        except (ModuleError, OSError, ValueError) as problem:
+            return printing.refuse(self, str(problem))
+
+    @cached_property
+    def _context(self) -> Context:
+        return Context(self._loader, self._templar, self.variables)
+
+    def _read(self, step: str, **options: object) -> dict[str, Any]:
+        # With -vvv, Ansible would print the module's output.
+        self._task.no_log, was_hidden = True, self._task.no_log
+        self._play_context.no_log = True
+        try:
+            result = self.call(stack=self._stack, step=step, **options)
+        finally:
+            self._task.no_log = self._play_context.no_log = was_hidden
+        if result.get("failed"):
+            raise ModuleError(f"stack {self._stack}: {result.get('msg')}")
+        return result
+
+    def _print_links(self, links: list[str]) -> None:
+        for link in links:
+            self._display.display(link, screen_only=True)
+
+    def _link(self) -> dict[str, Any]:
+        site = self._read("link")
+        if site["privacy"] == Privacy.OPEN:
+            return printing.say(
+                self._display, f"The site of {self._stack} is open: it has no link."
+            )
+        if not site["links"]:
+            raise ValueError(self._unrouted)
+        self._print_links(site["links"])
+        return {}
+
+    def _offer(self) -> dict[str, Any]:
+        printing.say(self._display, f"This link lets a browser into {self._stack}:")
+        self._print_links(self._read("link")["links"])
+        entry = entry_of(self._stack, self._templar)
+        is_clean = self._task.args.get("is_clean") and entry.name == entry.folder
+        question = "Once you have tried it, and set up its first user: open it to everybody?"
+        if not (is_clean and further_run.is_possible()):
+            return {}
+        if not questions.is_confirmed(self._display, question):
+            return {}
+        typed = self.variables["hostvars"]["localhost"]["preflight_command_line"]["typed"]
+        show = partial(printing.say, self._display, quoted=True)
+        values, own = self._context.values, [*typed, *PLAIN]
+        if not further_run.run("open", show, values=values, own=own, stack=self._stack, **PLAIN):
+            raise ValueError(f"The release is good, but the site of {self._stack} has not opened.")
+        return {"changed": True}
+
+    def _check(self) -> dict[str, Any]:
+        stack = self._context.stack
+        (ca,) = self._context.lookup(f"{OURS}_edge_trust")
+        accepts = "route-debugger" in (stack.lint.get("ignore") or ())
+        site = self._read("check", ca=str(ca), accepts_debug_page=accepts)
+        if site["privacy"] == Privacy.UNROUTED:
+            raise ValueError(self._unrouted)
+        if site["privacy"] == Privacy.OPEN:
+            printing.say(self._display, f"The site of {self._stack} is open already.")
+            # The mark is still there if an earlier run was interrupted, maybe before its record.
+            return {"releases": stack.definition.private}
+        seen = map(Finding.from_json, site["problems"])
+        if lines := opening.obstacles(stack, seen, skip_checks(self._templar, self.variables)):
+            return printing.refuse(self, lines)
+        return {"releases": True}
+
+    def _unmark(self) -> dict[str, Any]:
+        stack, dry = self._context.stack, self._task.check_mode
+        if not stack.definition.private:
+            return {}
+        entry, inventory = entry_of(stack.name, self._templar), self.variables["inventory_dir"]
+        try:
+            file, text = private_mark.removed(entry, Path(stack.file), Path(inventory))
+        except ValueError as problem:
+            remark = f"Warning: a recovery would make the site private again. {problem}"
+            return printing.say(self._display, remark)
+        name = os.path.relpath(file)
+        if dry:
+            return printing.say(self._display, f"would change {name}") | {"changed": True}
+        private_files.rewrite(file, text)
+        line = f"changed {name}. Commit it, so that a recovery opens the site too."
+        return printing.say(self._display, line) | {"changed": True}
+
+    @property
+    def _unrouted(self) -> str:
+        command = f"ansible-playbook rolling_update.yml -e stack={self._stack}"
+        return f"The edge has no route to {self._stack}. Release it first: {command}"
