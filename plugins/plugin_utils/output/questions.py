@@ -36,8 +36,24 @@ def is_declined(display: Display, question: str = "Continue?") -> bool:
     return _ask(display, f"{question} [y/N]") not in (None, *YES)
 
 
+def yes_or_no(display: Display, question: str) -> bool | None:
+    """Return the choice between two ways to go on, or None. Raises KeyboardInterrupt."""
+    for _try in range(3):
+        answer = _read(display, f"{question} [y/N]")
+        if answer in (None, *YES, "", "n", "no"):
+            return None if answer is None else answer in YES
+    return None
+
+
 def _ask(display: Display, question: str) -> str | None:
     """Return the answer in lower case, which is empty after Ctrl-C; None if nothing is asked."""
+    try:
+        return _read(display, question)
+    except KeyboardInterrupt:
+        return ""
+
+
+def _read(display: Display, question: str) -> str | None:
     invocation = Invocation.current()
     if invocation and invocation.yes:
         return None
@@ -46,6 +62,6 @@ def _ask(display: Display, question: str) -> str | None:
     except AnsiblePromptNoninteractive:
         return None
     except AnsiblePromptInterrupt:
-        return ""
+        raise KeyboardInterrupt from None
     display.display("")  # Ansible does not echo the Enter key
     return str(answer.decode(errors="replace").strip().lower())
