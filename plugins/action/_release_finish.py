@@ -24,6 +24,7 @@ from ..module_utils.rollout.route_result import RouteResult
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.output import printing, progress
 from ..plugin_utils.release import release_source
+from ..plugin_utils.release.import_question import Answers
 from ..plugin_utils.release.run_locks import RunLocks
 from ..plugin_utils.release.secret_mask import SecretMask
 from ..plugin_utils.release.stack_role import StackAction
@@ -110,6 +111,8 @@ class ActionModule(StackAction):
             response = self.call(call=encode(call))
         if response.get("failed"):
             return printing.told(self, response, self.variables)
+        if outcome.good and is_final and not plan.dry:
+            Answers.of(plan.stack, self.variables).forget()
         if response.pop("unlocked", False):
             locks.released(name)
         if "number" in response:
