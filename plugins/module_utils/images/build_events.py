@@ -15,8 +15,9 @@ SLOW_STEP_SECONDS = 3.0
 # These match BuildKit's plain progress, but not a step's own output, which begins with a time. An
 # instruction's arguments are left out, because BuildKit expands build arguments in them.
 STEP = re.compile(r"#(\d+) \[(?:(\S+) )?(?:\S+ )* *(\d+/\d+)\] ([A-Z]+)\b")
-DONE = re.compile(r"#(\d+) DONE ([\d.]+)s$")
-EXPORT = re.compile(r"#\d+ (?:\[(\S+)\] )?exporting to image$")
+END = re.compile(r"#(\d+) (?:DONE ([\d.]+)s|CACHED|CANCELED|ERROR: .*)$")
+EXPORT = re.compile(r"#(\d+) (?:\[(\S+)\] )?exporting to image$")
+PUSH = re.compile(r"#(\d+) pushing layers\b")
 
 
 @dataclass
@@ -25,6 +26,8 @@ class Build:
 
     names: Mapping[str, str]
     _steps: dict[str, str] = field(default_factory=dict)
+    _exports: dict[str, str] = field(default_factory=dict)
+    _running: dict[str, str] = field(default_factory=dict)  # each status by BuildKit's number
     _printed: set[str] = field(default_factory=set)
 
     def report(self, line: str) -> None:
@@ -37,16 +40,32 @@ class Build:
 
     def read(self, line: str) -> tuple[str, str]:
         """Return the event and the status for a line of the log. Each may be empty."""
+        event = ""
         if found := STEP.match(line):
             self._steps[found[1]] = f"{self._image(found[2])}: step {found[3]} ({found[4]})"
-            return "", f"building {self._steps[found[1]]}"
-        if found := EXPORT.match(line):
-            name = self._image(found[1])
-            return self._once(name, f"{name}: built, pushing"), f"pushing {name}"
-        found = DONE.match(line)
-        if found and found[1] in self._steps and float(found[2]) >= SLOW_STEP_SECONDS:
-            return self._once(found[1], f"{self._steps[found[1]]} took {float(found[2]):.0f} s"), ""
-        return "", ""
+            self._running[found[1]] = f"building {self._steps[found[1]]}"
+        elif found := EXPORT.match(line):
+            name = self._exports[found[1]] = self._image(found[2])
+            self._running.setdefault(found[1], f"exporting {name}")
+            event = self._once(name, f"{name}: built")
+        elif (found := PUSH.match(line)) and found[1] in self._exports:
+            self._running[found[1]] = f"pushing {self._exports[found[1]]}"
+        elif (found := END.match(line)) and self._running.pop(found[1], None):
+            if found[1] in self._steps and float(found[2] or 0) >= SLOW_STEP_SECONDS:
+                text = f"{self._steps[found[1]]} took {float(found[2]):.0f} s"
+                event = self._once(found[1], text)
+        else:
+            return "", ""
+        return event, self._status()
+
+    def _status(self) -> str:
+        """Bake builds all images at once, so one's export says nothing about the others."""
+        steps = [text for number, text in self._running.items() if number in self._steps]
+        left = [name for name in self.names.values() if name not in self._exports.values()]
+        waiting = [f"building {', '.join(left)}"] if left else []
+        return next(
+            iter([*reversed(steps), *self._running.values(), *waiting]), "finishing the build"
+        )
 
     def _image(self, target: str | None) -> str:
         """Return a target's image name. Bake's log names no target if there is only one."""

@@ -83,13 +83,13 @@ BUILDS = {
         {"image0": "web"},
         "#5 [2/3] RUN login hunter2\n#5 0.3 #9 [1/1] RUN x\n#5 DONE 12.4s\n#5 DONE 12.9s\n"
         "#6 [3/3] COPY . .\n#6 DONE 0.1s\n#7 exporting to image\n#7 exporting to image",
-        ["web: step 2/3 (RUN) took 12 s", "web: built, pushing"],
+        ["web: step 2/3 (RUN) took 12 s", "web: built"],
     ),
     "two images, one with stages": (
         {"image0": "web", "image1": "api"},
         "#2 [image1 internal] load metadata for python\n#2 DONE 9.0s\n"
         "#5 [image1 tools  2/12] RUN login hunter2\n#5 DONE 4.0s\n#7 [image0] exporting to image",
-        ["api: step 2/12 (RUN) took 4 s", "web: built, pushing"],
+        ["api: step 2/12 (RUN) took 4 s", "web: built"],
     ),
 }
 
@@ -100,3 +100,18 @@ def test_a_build_names_its_slow_steps_without_their_arguments(names, log, events
     messages = [build.read(line) for line in log.splitlines()]
     assert [event for event, _status in messages if event] == events
     assert "hunter2" not in str(messages)
+
+
+def test_a_builds_status_names_what_still_runs():
+    build = Build({"image0": "web", "image1": "frontend"})
+    log = [
+        ("#5 [image0 2/3] RUN pip install", "building web: step 2/3 (RUN)"),
+        ("#7 [image1] exporting to image", "building web: step 2/3 (RUN)"),
+        ("#5 DONE 1.0s", "exporting frontend"),
+        ("#7 pushing layers 0.3s done", "pushing frontend"),
+        ("#7 DONE 2.0s", "building web"),
+        ("#8 [image0 3/3] COPY . .", "building web: step 3/3 (COPY)"),
+        ("#8 0.1 #8 DONE 1.0s", ""),
+        ("#8 CACHED", "building web"),
+    ]
+    assert [(line, build.read(line)[1]) for line, _status in log] == log
