@@ -17,7 +17,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.con
 
 from ..collection import PROGRAM, closest
 from .inventory import Inventory
-from .ssh import Host, NodeError, Session
+from .ssh import Host, LateError, NodeError, Session
 from .terminal import note, printable, spawn
 
 # The likeliest node has this long to respond before the others are asked too.
@@ -96,7 +96,7 @@ def first_result[T](
 ) -> tuple[Session, T] | None:
     """Return the first result that is not None, with its session. Name the nodes that fail.
 
-    Raises NodeError if all nodes fail.
+    Raises NodeError if all nodes fail, which is a LateError if none has responded in time.
     """
     outcomes: queue.SimpleQueue[tuple[Session, T] | Exception | None] = queue.SimpleQueue()
     first_ended, won = threading.Event(), threading.Lock()
@@ -120,13 +120,14 @@ def first_result[T](
 
     for host in hosts:
         spawn(attempt, host)
-    failures = 0
+    failures = []
     for _host in hosts:
         if isinstance(outcome := outcomes.get(), tuple):
             return outcome
         if outcome:
             note(outcome)
-            failures += 1
-    if failures == len(hosts):
-        raise NodeError(f"The request failed on {', '.join(host.name for host in hosts)}.")
+            failures.append(outcome)
+    if len(failures) == len(hosts):
+        kind = LateError if all(isinstance(one, LateError) for one in failures) else NodeError
+        raise kind(f"The request failed on {', '.join(host.name for host in hosts)}.")
     return None

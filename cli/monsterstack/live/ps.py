@@ -19,7 +19,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.units imp
 
 from ..collection import table_lines
 from .cluster import Api, Cluster
-from .ssh import Host, NodeError, Session
+from .ssh import Host, LateError, NodeError, Session
 from .terminal import note
 from .views import Poll, View
 
@@ -51,12 +51,13 @@ class Tasks:
             return self._from_manager()
         except NodeError as problem:
             note(problem)
+            quorum = None if isinstance(problem, LateError) else False
             if self._manager:
                 self._manager.close()
             self._manager = None
         results = self._poll.results()
         tasks = [task for own in results.values() for task in own or ()]
-        return _view(tasks, [node for node, own in results.items() if own is None], quorum=False)
+        return _view(tasks, [node for node, own in results.items() if own is None], quorum)
 
     def _from_manager(self) -> View:
         if self._manager:
@@ -147,12 +148,14 @@ def listed_tasks(
     return listed
 
 
-def _view(tasks: list[Task], missing: list[str], quorum: bool) -> View:
+def _view(tasks: list[Task], missing: list[str], quorum: bool | None) -> View:
+    """`quorum` is None if no manager has responded in time, which says nothing about it."""
     tasks = sorted(tasks, key=lambda task: (task.service, task.slot or 0, -task.created))
     lines = table_lines([HEAD, *map(_row, tasks)])
     lines += [f"! {node} does not respond." for node in missing]
     if not quorum:
-        lines.append("! No manager with a quorum responds, so these are the nodes' containers.")
+        cause = "has responded in time" if quorum is None else "with a quorum responds"
+        lines.append(f"! No manager {cause}, so these are the nodes' containers.")
     return View({"tasks": list(map(asdict, tasks)), "missing": missing, "quorum": quorum}, lines)
 
 

@@ -44,6 +44,10 @@ class NodeError(click.ClickException):
     exit_code = 255
 
 
+class LateError(NodeError):
+    """A node or its engine has not responded in time. It may only be busy."""
+
+
 class LoginError(NodeError):
     """SSH or sudo rejected the user."""
 
@@ -185,14 +189,15 @@ class Session(NodeSession):
         self._write(os.fsencode(f"{self.host.sudo_password}\n"))
 
     def _error(self, text: str) -> NodeError:
-        kind = LoginError if "Permission denied (" in text else NodeError
+        kind = LateError if "timed out" in text else NodeError
+        kind = LoginError if "Permission denied (" in text else kind
         return kind(f"{self.host.name}: {printable(' '.join(text.split()))}")
 
     def _receive_more(self) -> None:
         seconds = max(SILENCE_SECONDS, self.host.ssh.get("timeout", 0) + 1)
         ready = [key.fileobj for key, _events in self._selector.select(seconds)]
         if not ready:
-            raise self._error(f"no response within {seconds} s")
+            raise LateError(f"{self.host.name}: no response within {seconds} s")
         if self._stderr in ready:
             if not (data := self._stderr.recv(CHUNK)):
                 self._selector.unregister(self._stderr)

@@ -15,11 +15,14 @@ import subprocess
 import sys
 import tempfile
 import threading
+from pathlib import Path
+from types import SimpleNamespace
 from urllib.parse import parse_qs
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import node_program
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.containers import (
     SERVICE_LABEL,
     STACK_LABEL,
@@ -29,6 +32,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.nod
 )
 from monsterstack.access import Access
 from monsterstack.live import follow, one_off, ps
+from monsterstack.live.cluster import Cluster
 from monsterstack.live.inventory import Inventory, cache_file
 from monsterstack.live.resolve.action_plugins.connection_settings import is_static
 from monsterstack.live.ssh import Host, LoginError, Session
@@ -237,6 +241,18 @@ def test_ps_calls_the_nodes_by_their_inventory_names(start, engine):
     ]
     view = json.loads(start("ps --json").communicate()[0])
     assert ([row["node"] for row in view["tasks"]], view["missing"]) == (["m1"], ["w1", "vps-p"])
+
+
+def test_ps_claims_nothing_about_the_quorum_of_a_manager_that_is_only_slow(
+    hosts, engine, monkeypatch, tmp_path
+):
+    program = Path(node_program.__file__).read_text()
+    impatient = write(tmp_path / "node.py", program.replace("SECONDS = 15", "SECONDS = 3"))
+    monkeypatch.setattr(node_program, "__file__", str(impatient))
+    engine.routes["/services"] = lambda request: request.rfile.read()
+    view = ps.Tasks(Cluster(SimpleNamespace(hosts=hosts), "shop"), "", False).read()
+    assert (view.document["quorum"], len(view.document["tasks"])) == (None, 1)
+    assert view.lines[-1].startswith("! No manager has responded in time")
 
 
 def test_ps_without_a_quorum_lists_containers(start, engine):
