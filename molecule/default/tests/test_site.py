@@ -92,6 +92,7 @@ class TestRunsAgain:
         assert run.changed == 0, run.output
         assert_no_secret(run.output, "the output of ansible-playbook --diff -vvv")
         assert "SWMTKN-" not in run.output
+        assert not re.search("errantly sent data|DeprecationWarning", run.output), run.output
         # Nothing to do costs nothing: one call for each node, and it is a worker's only task.
         for node in [*cluster().managers, *cluster().workers]:
             assert run.output.count(f"<{node.address}> SSH: EXEC ") == 1, node.name
