@@ -36,12 +36,19 @@ from ..plugin_utils.databases import postgres
 from ..plugin_utils.edge.names import EdgeNames
 from ..plugin_utils.output import printing
 from ..plugin_utils.output.advice import as_typed
-from ..plugin_utils.preflight import env_choice, recoveries, replacements, stale_clone
+from ..plugin_utils.preflight import (
+    env_choice,
+    import_choice,
+    recoveries,
+    replacements,
+    stale_clone,
+)
 from ..plugin_utils.preflight.context import OURS, Context, as_variable
 from ..plugin_utils.preflight.projects import Projects
 from ..plugin_utils.preflight.protections import Protections
 from ..plugin_utils.preflight.skip_checks import skip_checks
 from ..plugin_utils.release import stack_inputs
+from ..plugin_utils.release.import_question import CancelledError
 from ..plugin_utils.release.independence import Traits, are_independent
 from ..plugin_utils.runtime.tags import selects
 from ..plugin_utils.stackfile.selection import DefinitionError, definition_text
@@ -209,6 +216,10 @@ class ActionModule(ActionBase):
         self._protect_databases()
         if releases and run.stack == EDGE and not context.from_record:
             self._protect("edge-certificates", EdgeNames(context).downgrades())
+        try:
+            import_choice.ask(self._display, context)
+        except CancelledError as cancelled:
+            raise RejectedError(printing.refuse(self, [str(cancelled)])) from None
         self._ended = flag(values, "preflight_restore")  # a backup brings its own plan
 
     def _protect_projects(self) -> None:

@@ -167,7 +167,7 @@ class ActionModule(StackAction):
             return self._plan(request, text, earlier)
         except ModuleError as error:
             failure = error.result
-        except RejectedError as error:
+        except (RejectedError, import_question.CancelledError) as error:
             failure = {"failed": True, "msg": str(error)}
         except (EngineError, ComposeError) as error:
             failure = {"failed": True, "msg": f"the stack {request.config.name}: {error}"}
@@ -187,8 +187,9 @@ class ActionModule(StackAction):
         if earlier:
             compared = decode(Comparison, _plain(encode(decode(Comparison, earlier))))
             planned = planner.after_inspection(compared)
-            if import_question.is_accepted(self._display, request, planned.lint):
-                known |= import_question.ACCEPTED
+            kept = import_question.Answers.of(request.config.name, self.variables)
+            if answers := import_question.ask_late(self._display, request, planned.lint, kept):
+                known["import_answers"] |= answers
                 planned = Planner(manager, request, known).after_inspection(compared)
         else:
             planned = planner.plan(_plain(text), self._digest_of)
@@ -322,7 +323,6 @@ class ActionModule(StackAction):
         nodes = [hostvars[name] for name in request.config.nodes.values() if name in hostvars]
         listed = ((node.get(HOST_INFO) or {}).get("volumes") or () for node in nodes)
         facts["node_volumes"] = [name for names in listed for name in names]
-        facts |= import_question.lint_options(request.config)
         facts["network_mounts"] = self._network_mounts(request)
         facts["restores"] = bool(request.config.recorded)
         facts["returns"] = facts["restores"] or is_return(self.variables)
@@ -330,7 +330,10 @@ class ActionModule(StackAction):
             facts["ignore"] = {**(request.config.lint_rules.get("ignore") or {}), **UNRESTORED}
         facts["force"] = request.config.force
         options = {name: value for name, value in facts.items() if value}
-        return {**options, "skip_checks": skip_checks(self._templar, self.variables)}
+        skipped = skip_checks(self._templar, self.variables)
+        kept = import_question.Answers.of(request.config.name, self.variables)
+        options |= import_question.lint_options(request.config, kept, skipped)
+        return {**options, "skip_checks": skipped}
 
     @property
     def _restored(self) -> Sequence[str]:

@@ -61,3 +61,12 @@ def test_a_first_release_in_a_terminal_imports_the_local_database(site):
     code, output = in_terminal(site.folder, ["deploy"], ["y"])
     assert (code, output.count("Import that data?")) == (0, 1), output
     assert "CREATE TABLE local" in site.node.run(f"grep -ao 'CREATE TABLE local' {on_node}")
+
+
+@pytest.mark.parametrize("site", [InitSite], indirect=True)
+def test_a_first_release_starts_empty_after_a_no(site):
+    on_node = with_local_database(site)
+    code, output = in_terminal(site.folder, ["deploy"], ["n"])
+    assert (code, output.count("Import that data?")) == (0, 1), output
+    assert "data-not-imported" not in output
+    site.node.run(f"test ! -e {on_node}")

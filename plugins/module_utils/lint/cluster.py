@@ -222,8 +222,8 @@ def _first_content(
     )
     good = current_record(read_records(engine.get("/configs", filters=stack_filter(release.stack))))
     released = ((good or {}).get("compose") or {}).get("volumes") or ()
-    answer = first_content.Answer(params.get("import_answer", ""))
-    return first_content.check(release, params["data_folders"], released, answer)
+    answers = params.get("import_answers") or {}
+    return first_content.check(release, params["data_folders"], released, answers)
 
 
 def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
@@ -261,6 +261,8 @@ def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
     result = runner.outcome(judged)
     result["room"] = room_lines(document, prepared.nodes, has_workers, params["updating"])
     result["room"] += prepared.lines + seeded.lines
+    if seeded.unanswered:
+        result["unanswered_folders"] = seeded.unanswered
     if said is not None:
         steps: dict[str, Any] = {"labels": prepared.labels, "folders": prepared.folders}
         steps["seeds"] = [dataclasses.asdict(seed) for seed in seeded.seeds]

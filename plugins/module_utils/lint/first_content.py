@@ -55,18 +55,19 @@ class Outcome:
     findings: list[Finding] = field(default_factory=list)
     seeds: list[Seed] = field(default_factory=list)
     lines: list[str] = field(default_factory=list)
+    unanswered: dict[str, str] = field(default_factory=dict)  # local paths by volume
 
 
 def check(
     release: Release,
     folders: Mapping[str, str],
     released: Collection[str],
-    answer: Answer = Answer.NONE,
+    answers: Mapping[str, str],
     content_of: Callable[[Path], Content] = local_folder.content,
 ) -> Outcome:
     """`folders` has a local path by volume, and `released` the volumes of the last good release.
 
-    The release's nodes already have the pins of its new volumes.
+    `answers` are by local path. The release's nodes already have the pins of its new volumes.
     """
     outcome = Outcome()
     for key, path in folders.items():
@@ -82,9 +83,9 @@ def check(
         service, mount = users[0]
         nodes = _nodes(release, [user for user, _mount in users], mount)
         content = content_of(Path(path))
-        is_refilled = _REFILLED.fullmatch(Path(path).name)
-        own = next(iter(content.databases), "" if is_refilled else content.untracked)
+        own, answer = own_file(Path(path), content), Answer(answers.get(path, ""))
         if own and answer is Answer.NONE:
+            outcome.unanswered[key] = path
             outcome.findings.append(_not_imported(release, service, key, Path(path), own, nodes))
         is_whole = bool(own) and answer is Answer.IMPORT
         has_tracked = content.tracked and not set(content.tracked) & set(content.databases)
@@ -94,6 +95,16 @@ def check(
             files = "the files" if is_whole else "the files that git tracks"
             outcome.lines.append(f"volume {name}: starts with {files} in {path}")
     return outcome
+
+
+def own_file(folder: Path, content: Content) -> str:
+    """Return an example of a folder's files that need the user's choice, or ""."""
+    is_refilled = _REFILLED.fullmatch(folder.name)
+    return next(iter(content.databases), "" if is_refilled else content.untracked)
+
+
+def problem(key: str, folder: Path, file: str) -> str:
+    return f"its new volume {key} would start without the data in {folder}, such as {file}"
 
 
 def without_forecasts(remarks: Iterable[Finding]) -> list[Finding]:
@@ -124,7 +135,6 @@ def _nodes(release: Release, services: list[Service], mount: mounts.Mount) -> li
 def _not_imported(
     release: Release, service: Service, key: str, folder: Path, file: str, nodes: list[Node]
 ) -> Finding:
-    text = f"its new volume {key} would start without the data in {folder}, such as {file}"
     command = (
         f"ansible-playbook playbooks/volume_import.yml -e stack={release.stack} -e volume={key} "
         f"-e from_path={shlex.quote(str(folder))}"
@@ -132,4 +142,4 @@ def _not_imported(
     if nodes and len(release.cluster.nodes) > 1:
         command += f" -e to={nodes[0].name}"
     remedy = f"To start without it, add -e skip_checks={NOT_IMPORTED}. To import it, run: {command}"
-    return service_finding(NOT_IMPORTED, service, text, remedy)
+    return service_finding(NOT_IMPORTED, service, problem(key, folder, file), remedy)

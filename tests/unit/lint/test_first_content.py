@@ -8,15 +8,9 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import data, first_content
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint.first_content import Answer
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import Node
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import (
-    ReleaseRequest,
-    StackConfig,
-    StackState,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.volumes import Cluster
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose, mounts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import local_folder
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import import_question
 
 VOLUME, DATABASE = "shop_dir-data", "SQLite format 3\0"
 
@@ -43,7 +37,7 @@ def decide(folder, answer=Answer.NONE, entries=({}, {}), released=()):
         if entry is not None
     }
     release = data.Release("shop", document, {"web"}, Cluster(nodes), seen)
-    return first_content.check(release, {"dir-data": str(folder)}, released, answer)
+    return first_content.check(release, {"dir-data": str(folder)}, released, {str(folder): answer})
 
 
 # Each row has the tracked files, the others, the answer, whether it is rejected, and the copy.
@@ -67,6 +61,7 @@ def test_a_new_volume_gets_its_files_on_the_node_with_its_pin(
 ):
     outcome = decide(folder_with(tmp_path, tracked, untracked), answer)
     assert [one.level for one in outcome.findings] == ["error"] * is_rejected
+    assert list(outcome.unanswered) == ["dir-data"] * is_rejected
     seeds = [(seed.node, "tracked" if seed.tracked_only else "all") for seed in outcome.seeds]
     assert seeds == [("b", copied)] * bool(copied)
 
@@ -101,35 +96,3 @@ def test_only_tracked_files_are_packed_and_any_user_may_write_to_them(tmp_path):
     local_folder.pack_tracked(folder, tmp_path / "files.tar")
     with tarfile.open(tmp_path / "files.tar") as tar:
         assert {one.name: one.mode for one in tar} == {".": 0o777, "a": 0o777, "a/b.json": 0o666}
-
-
-class Terminal:
-    def __init__(self, typed):
-        self.typed = typed
-
-    def prompt_until(self, _question):
-        return self.typed.encode()
-
-    def display(self, _text):
-        pass
-
-
-@pytest.mark.parametrize(
-    ("typed", "rules", "dry", "expected"),
-    [
-        ("y", ["data-not-imported"], False, True),
-        ("", ["data-not-imported"], False, False),
-        ("y", ["data-not-imported"], True, False),
-        ("y", ["data-not-imported", "port-taken"], False, False),
-        ("y", [], False, False),
-    ],
-)
-def test_only_a_release_that_could_go_on_takes_an_answer(typed, rules, dry, expected):
-    findings = [{"rule": rule, "severity": "error", "where": "", "what": ""} for rule in rules]
-    request = ReleaseRequest(StackConfig("shop", "1"), StackState(), dry=dry)
-    assert import_question.is_accepted(Terminal(typed), request, {"findings": findings}) is expected
-
-
-def test_a_further_instance_starts_without_local_data():
-    config = StackConfig("shop", "1", data_folders={"dir-data": "/data"}, is_preview=True)
-    assert import_question.lint_options(config)["import_answer"] == Answer.EMPTY
