@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ..model.nodes import label_text
-from ..model.references import familiar, is_absent, parse_reference, registry_of
+from ..model.references import ADD_BUILD, familiar, is_absent, parse_reference, registry_of
 from ..model.registries import image_in
 from . import base_images, build_options, context_secrets, dockerfile
 from .context_copy import Hashes
@@ -330,8 +330,9 @@ def refusals(
             # Docker Hub and GHCR give the same response for a private and a missing image.
             others[name] = (
                 f"{name}:{tag}: there is no such image, or it is private. Check its name. "
-                "A private image needs a login that may read it: under `registries` in the "
-                "inventory, or registry_user and registry_password for the cluster's registry."
+                f"{ADD_BUILD} A private image needs a login that may read it: under "
+                "`registries` in the inventory, or registry_user and registry_password for the "
+                "cluster's registry."
             )
         elif kind == "unauthorized":
             others[registry_of(name)] = (

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from ..model.findings import Finding, Level
 from ..model.lint_rules import ignored_rule
-from ..model.references import ARCHITECTURES, REFERENCE, image_name
+from ..model.references import ADD_BUILD, ARCHITECTURES, REFERENCE, image_name
 from ..model.units import size_text
 from ..stackfile.compose import Service
 from ..stackfile.dialect import ADVICE
@@ -63,12 +63,12 @@ def check_image(service: Service, swarm: Swarm) -> Iterator[Finding]:
         yield service_finding("image-name", service, text, remedy)
     elif problem == "not_found":
         text = f"the registry has no {service.image}"
-        yield service_finding(
-            "image-missing", service, text, "Build or push it, or correct the name."
-        )
+        yield service_finding("image-missing", service, text, f"Correct the name. {ADD_BUILD}")
     elif problem:
         text = f"the registry of {service.image} is {problem}"
         remedy = "Log in, or fix the registry: the nodes could not pull it."
+        # Docker Hub responds in the same way for a private and a missing image.
+        remedy += f" {ADD_BUILD}" if problem == "unauthorized" else ""
         yield service_finding("image-registry", service, text, remedy)
     yield from _check_platform(service, swarm)
 

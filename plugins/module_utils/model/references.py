@@ -31,6 +31,7 @@ ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "armv6l
 SOURCES = "monsterstack.swarm.sources"
 # Without `auto_pull`, this label lists the references of the base images, with their digests.
 BASES = "monsterstack.swarm.bases"
+ADD_BUILD = "If a Dockerfile of the project makes it, add `build: .` to its service."
 
 
 class Reference(NamedTuple):

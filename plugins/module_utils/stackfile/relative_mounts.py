@@ -238,10 +238,22 @@ class _Carrier:
             text = f"{bind.shown} is a database, and would be a read-only config on the nodes"
             self.stack.remarks.append(error(where, text, remedy, "mount-data"))
         elif not bind.read_only and (content == EMPTY or self._may_write(bind)):
-            remedy = "If the service writes to it, mount a volume at its folder; else add :ro."
-            self._warn(bind, text, remedy)
+            self._warn(bind, text, f"Add :ro if the service only reads it. {self._writable(bind)}")
         else:
             self.stack.remarks.append(notice(where, text, "bind-carried"))
+
+    def _writable(self, bind: _Bind) -> str:
+        """Return how to keep a written file. A volume at its folder could hide the image's code."""
+        if _WRITTEN.fullmatch(bind.target):  # journals and rotated logs lie beside such a file
+            return "Otherwise point the service to a folder without code, and mount a volume there."
+        name = posixpath.basename(bind.target)
+        folder = "${COMPOSE_PROJECT_NAME}" if self.as_compose else "STACK"
+        file = "the override file" if self.as_compose else "the stack file"
+        return (
+            f"Otherwise put production's copy on the server as /srv/STACK/{name}, writable for the "
+            f"service's user, and mount `/srv/{folder}/{name}:{bind.target}` in {file}. Releases "
+            "keep that file, and backups include it."
+        )
 
     def _may_write(self, bind: _Bind) -> bool:
         """Return whether a service may write to a file that it mounts without :ro."""

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 import shlex
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -25,31 +25,43 @@ CERTAIN, GUESS = "mount-data", "mount-dropped"
 _OWN_FOLDERS = ("inventory", "credentials", "backups", "artifacts", "stacks", "collections")
 
 
-def dropped_folders(before: Application, after: Application | None = None) -> Iterator[Mounted]:
+def dropped_folders(
+    before: Application,
+    after: Application | None = None,
+    staying: Mapping[str, Collection[Volume]] | None = None,
+) -> Iterator[Mounted]:
     """Yield the folders of sources that services mount in `before`, and that a server lacks.
 
-    `after` has the override file too. Without it, the result is for a new override file.
+    `after` has the override file too. Without it, the result is for a new override file, which
+    keeps each service's mounts in `staying`.
     """
     mounts: dict[Path, list[tuple[Service, Volume]]] = {}
     for name, service in before.services.items():
-        sources = application_mounts.of_sources(before, service)
+        sources = application_mounts.of_sources(before, service, (staying or {}).get(name, ()))
         kept = after.services.get(name) if after else None
         if after and not kept:
             continue
         left = kept.mounts if kept else [one for one in service.mounts if one not in sources]
         for mount in sources:
             is_gone = mount.target not in [one.target for one in left]
-            if is_gone and mount.kind == "bind" and before.path(mount.source).is_dir():
-                seen = kept or service
-                volumes = [_entry(one) for one in (*left, mount)]
-                seen = replace(seen, body={**seen.body, "volumes": volumes})
+            is_folder = mount.kind == "bind" and before.path(mount.source).is_dir()
+            if (
+                is_gone
+                and is_folder
+                and not application_mounts.is_large_input(before, service, mount)
+            ):
+                seen = with_mounts(kept or service, [*left, mount])
                 seen = replace(seen, mounted_files=service.mounted_files)
                 mounts.setdefault(before.path(mount.source), []).append((seen, mount))
     for folder, users in mounts.items():
-        sources_of_folder = Sources(folder, _foreign(before, folder))
+        sources_of_folder = Sources(folder, foreign(before, folder))
         for service, mount in users:
             others = [other for other, _mount in users if other.name != service.name]
             yield Mounted(before, service, mount, sources_of_folder, others)
+
+
+def with_mounts(service: Service, mounts: Sequence[Volume]) -> Service:
+    return replace(service, body={**service.body, "volumes": list(map(_entry, mounts))})
 
 
 def _entry(mount: Volume) -> dict[str, object]:
@@ -57,7 +69,7 @@ def _entry(mount: Volume) -> dict[str, object]:
     return {**names, "read_only": mount.read_only}
 
 
-def _foreign(application: Application, folder: Path) -> frozenset[Path]:
+def foreign(application: Application, folder: Path) -> frozenset[Path]:
     """Return the paths that belong to the project, to a database or to another service's image."""
     services = application.services.values()
     is_project = (folder / "ansible.cfg").exists() and (folder / "stacks").is_dir()

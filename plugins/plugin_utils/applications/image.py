@@ -18,8 +18,8 @@ class Image:
     """One stage of a Dockerfile.
 
     `copies` has (a path in the context, its place in the image). `sources` are the context's paths
-    that this stage or an earlier one copies. `variables` has the values of ARG and ENV up to this
-    stage, in a build without arguments.
+    that this stage or an earlier one copies, and `steps` are the lines FROM and RUN up to here.
+    `variables` has the values of ARG and ENV up to this stage, in a build without arguments.
     """
 
     base: str = ""
@@ -33,6 +33,7 @@ class Image:
     variables: Mapping[str, str] = field(default_factory=dict)
     user: str = ""
     volumes: tuple[str, ...] = ()
+    steps: tuple[str, ...] = ()
 
     def places_of(self, path: str) -> list[str]:
         """Return where the image has a path of the context."""
@@ -51,6 +52,7 @@ def read(text: str, target: str, arguments: Mapping[str, str]) -> Image:
 def _stage(text: str, target: str, arguments: Mapping[str, str]) -> Image:
     stages: dict[str, Image] = {}
     name, image, values = "", Image(), dict(arguments)
+    steps: tuple[str, ...] = ()
     for word, written in _instructions(text):
         rest = _expanded(written, values)
         words = [one for one in re.findall(r"[^\s\"',\[\]]+", rest) if not one.startswith("--")]
@@ -83,5 +85,6 @@ def _stage(text: str, target: str, arguments: Mapping[str, str]) -> Image:
             sources = [posixpath.normpath(one.lstrip("/") or ".") for one in words[:-1]]
             copies = (*image.copies, *((source, place) for source in sources))
             image = replace(image, copies=copies, sources=(*image.sources, *sources))
-        stages[name] = image = replace(image, variables=dict(values))
+        steps += (f"{word} {line}",) if word in ("FROM", "RUN") else ()
+        stages[name] = image = replace(image, variables=dict(values), steps=steps)
     return stages.get(target.lower(), image) if target else image

@@ -25,6 +25,7 @@ from ...module_utils.stackfile.values import profiles_of
 from ..stackfile.selection import bytes_of, text_of
 from . import image
 from .image import Image
+from .owner_jobs import is_owner_job
 
 _SECTIONS = ("services", "networks", "volumes", "configs")
 
@@ -208,7 +209,7 @@ class Application:
             for other in (body, *self.document["services"].values())
             if other.get("build") and other.get("image") == body.get("image")
         )
-        if not (builder := next(builders, None)):
+        if is_owner_job(body) or not (builder := next(builders, None)):
             return service
         build = builds.build_of(builder["build"], self.values, {})
         context = self.path(build["context"])

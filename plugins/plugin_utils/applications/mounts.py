@@ -4,25 +4,29 @@
 
 from __future__ import annotations
 
-import json
 import os
 import posixpath
 import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
+from functools import lru_cache
+from itertools import chain, islice
 from pathlib import Path
 
+from ...module_utils.engine import git_command
 from ...module_utils.lint.database_images import POSTGRES, POSTGRES_17
 from ...module_utils.model.findings import Finding, error
 from ...module_utils.model.references import parse_reference
 from ...module_utils.stackfile.compose import Volume
-from ...module_utils.stackfile.definition_data import OVERRIDE
 from ...module_utils.stackfile.mounts import is_within
-from ...module_utils.stackfile.relative_mounts import DATA, READ
+from ...module_utils.stackfile.objects import CONFIG_LIMIT
+from ...module_utils.stackfile.relative_mounts import DATA, MOST_BYTES, MOST_FILES, READ
 from .kinds import is_console, is_database
-from .model import Application, Service, mount_of
+from .model import Application, Service
+from .sources import CODE, Sources
+from .uses import may_be_data
 
-_CODE = re.compile(r"src|source|apps?|lib|server|client|backend|frontend|api|web|website")
+DEVELOPMENT = "No image has the code, so this is a set-up for development"
 _CODE_FILE = re.compile(r".*\.(?:py|[cm]?[jt]sx?|rb|go|rs|java|exs?|cs)")
 # A volume at such a folder only shields the image's files from a mount of the sources.
 _SHIELDED = ("node_modules", "vendor", ".venv", "venv", ".next", ".nuxt", "_build", "deps")
@@ -48,22 +52,73 @@ def lacks_sources(service: Service) -> bool:
     )
 
 
+def is_copied(application: Application, service: Service, mount: Volume) -> bool:
+    """Return whether a service's image has a mount's source at the mount's place."""
+    path = in_context(application, service, mount)
+    has_place = path and posixpath.normpath(mount.target) in service.built.places_of(path)
+    return bool(has_place) and not application.is_left_out(service, path)
+
+
+@lru_cache(maxsize=64)
+def _has_code(application: Application, source: str) -> bool:
+    """Return whether a folder has code that git does not ignore. Scripts may lie among data."""
+    folder = application.path(source)
+    files = Sources(folder, top=application.folder).authored_in(folder)
+    return any(CODE.fullmatch(file.name) and file.suffix != ".sh" for file in files)
+
+
+def _are_too_large(files: Sequence[Path]) -> bool:
+    """Return whether files are too many or too large to be carried as configs."""
+    sizes = [file.stat().st_size for file in files if file.is_file()]
+    is_large = sum(sizes) > MOST_BYTES or max(sizes, default=0) >= CONFIG_LIMIT
+    return is_large or len(sizes) > MOST_FILES
+
+
+def _needs_image(application: Application, service: Service, mount: Volume) -> bool:
+    """Return whether a mount is too large to be carried, and the image has its files."""
+    if not is_copied(application, service, mount):
+        return False
+    path = application.path(mount.source)
+    files = list(islice(filter(Path.is_file, chain([path], path.rglob("*"))), MOST_FILES + 1))
+    names = (os.path.relpath(file, service.context) for file in files)
+    return _are_too_large(files) and not any(application.is_left_out(service, n) for n in names)
+
+
+def is_large_input(application: Application, service: Service, mount: Volume) -> bool:
+    """Return whether only the image can supply a mount, which no service writes to."""
+    path = application.path(mount.source)
+    writable = (
+        application.path(one.source)
+        for other in application.services.values()
+        for one in other.mounts
+        if one.kind == "bind" and not one.read_only and other.name != service.name
+    )
+    return (
+        mount.read_only
+        and not any(path.is_relative_to(one) or one.is_relative_to(path) for one in writable)
+        and _needs_image(application, service, mount)
+    )
+
+
 def _is_source(application: Application, service: Service, mount: Volume) -> bool:
     path, folder = in_context(application, service, mount), application.path(mount.source)
     if path == ".":
         # A subfolder's files reach the nodes as configs, but the project's own folder cannot.
         return not lacks_sources(service) or application.folder.is_relative_to(folder)
-    target = posixpath.normpath(mount.target)
-    if not path or not folder.is_dir() or DATA.fullmatch(target):
+    if is_large_input(application, service, mount):
+        return True
+    is_data = may_be_data(folder) and path not in service.built.sources
+    if is_data or DATA.fullmatch(posixpath.normpath(mount.target)):
         return False
-    is_named = _CODE.fullmatch(folder.name) or path in service.built.sources
-    has_code = any(_CODE_FILE.fullmatch(file.name) for file in folder.glob("*"))
-    return bool(is_named and has_code) and target in service.built.places_of(path)
+    return is_copied(application, service, mount) and _has_code(application, mount.source)
 
 
-def of_sources(application: Application, service: Service) -> list[Volume]:
+def of_sources(
+    application: Application, service: Service, staying: Collection[Volume] = ()
+) -> list[Volume]:
     """Return the mounts of sources that the image has too, and the volumes that go with them."""
-    found = [mount for mount in service.mounts if _is_source(application, service, mount)]
+    mounts = (mount for mount in service.mounts if mount not in staying)
+    found = [mount for mount in mounts if _is_source(application, service, mount)]
     folders = tuple(f"{posixpath.normpath(mount.target)}/" for mount in found)
     for mount in service.mounts if found else ():
         is_inside = mount.target.startswith(folders) and mount.kind == "volume"
@@ -91,25 +146,6 @@ def holds_project(application: Application, mount: Volume, root: Path) -> bool:
     return is_local and root.is_relative_to(application.path(mount.source))
 
 
-def check_project(
-    application: Application, service: Service, entries: Sequence[object], root: Path
-) -> Iterator[Finding]:
-    """Report a mount of the whole project among the `entries` of `volumes` for a server."""
-    for entry in entries:
-        mount = mount_of(application.interpolation.fill(entry, application.values, escape=False))
-        if holds_project(application, mount, root):
-            others = json.dumps([other for other in entries if other != entry])
-            remedy = (
-                f"Under services.{service.name} in {OVERRIDE}, write `volumes: !override {others}`"
-            )
-            if service.dockerfile:
-                file = os.path.relpath(service.dockerfile, application.path(mount.source))
-                build = json.dumps({"context": mount.source, "dockerfile": file})
-                remedy += f" and `build: {build}`. Add `COPY . {mount.target}` to that Dockerfile"
-            text = f"{service.name} mounts the whole project, which the servers do not have"
-            yield error(application.place(service, "volumes"), text, f"{remedy}.")
-
-
 def is_unused_project(
     application: Application, service: Service, mount: Volume, root: Path
 ) -> bool:
@@ -119,6 +155,12 @@ def is_unused_project(
     is_own = DATA.fullmatch(mount.target) or READ.fullmatch(mount.target)
     is_stock = is_database(service) or is_console(service)
     return is_stock and holds_project(application, mount, root) and not (is_named or is_own)
+
+
+def has_image(application: Application, folder: Path) -> bool:
+    """Return whether any service's image is built from the sources in a folder."""
+    services = application.services.values()
+    return any(one.context == folder and not lacks_sources(one) for one in services)
 
 
 def empty_images(application: Application, after: Application | None = None) -> Iterator[Finding]:
@@ -138,13 +180,60 @@ def empty_images(application: Application, after: Application | None = None) -> 
             if is_empty and in_context(application, service, mount) == ".":
                 place = application.place(service, "volumes")
                 text = f"the image of {service.name} has none of the files that {place} mounts"
-                yield error(str(service.dockerfile), text, f"Add the line: COPY . {mount.target}")
+                if not has_image(application, application.path(mount.source)):
+                    text += f". {DEVELOPMENT}"
+                remedy = f"Add `COPY . {mount.target}`, and any step that installs or builds."
+                yield error(str(service.dockerfile), text, remedy)
+
+
+def carried_before(
+    application: Application, service: Service, named: Collection[Path]
+) -> list[Volume]:
+    """Return the mounts that a release of version 2.0 may have kept, and that therefore stay.
+
+    `named` are the folders that the override file of that version says are left out.
+    """
+
+    def was_left_out(mount: Volume) -> bool:
+        path, folder = in_context(application, service, mount), application.path(mount.source)
+        has_code = any(_CODE_FILE.fullmatch(file.name) for file in folder.glob("*"))
+        if path == "." or folder in named or (path in service.built.sources and has_code):
+            return True
+        # A release rejected a larger mount, unless other mounts covered its files.
+        inner = (one for one in service.mounts if one != mount and one.kind == "bind")
+        is_covered = any(is_within(one.target, mount.target) for one in inner)
+        tracked = [folder / name for name in git_command.tracked(folder)] if folder.is_dir() else []
+        return not is_covered and (
+            is_large_input(application, service, mount) or _are_too_large(tracked)
+        )
+
+    return [
+        mount
+        for mount in service.mounts
+        if _is_source(application, service, mount) and not was_left_out(mount)
+    ]
+
+
+def check_large(application: Application, service: Service, mount: Volume) -> Finding | None:
+    """Return the error for a writable mount that is too large, although the image has its files."""
+    if mount.read_only or not _needs_image(application, service, mount):
+        return None
+    text = f"{mount.source} is too large to be carried, and {service.name} may write to it"
+    remedy = (
+        "If it only reads there, add :ro to the mount: it then gets the image's files. Otherwise "
+        "move what it writes into a folder of its own, and mount only that."
+    )
+    return error(application.place(service, "volumes"), text, remedy)
 
 
 def for_development(
-    application: Application, service: Service, home: Path, listed: Collection[str]
+    application: Application,
+    service: Service,
+    home: Path,
+    listed: Collection[str],
+    staying: Collection[Volume],
 ) -> list[Volume]:
-    """Return the user's mounts that a server lacks.
+    """Return the user's mounts that a server lacks, which are none of `staying`.
 
     `home` is a folder of the project, and `listed` are the targets in the override file.
     """
@@ -152,4 +241,4 @@ def for_development(
         mount for mount in service.mounts if is_unused_project(application, service, mount, home)
     ]
     moved = for_new_postgres(service) if POSTGRES in listed else []
-    return [*of_sources(application, service), *unused, *moved]
+    return [*of_sources(application, service, staying), *unused, *moved]

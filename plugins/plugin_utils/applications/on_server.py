@@ -14,7 +14,7 @@ from ...module_utils.stackfile.dialect import notes_of, with_notes
 from ...module_utils.stackfile.schema import as_mapping
 from ..stackfile import plain_stacks
 from ..stackfile.env_files import NONE_STORED, Stored
-from . import unbuilt_files
+from . import owner_jobs, unbuilt_files
 from .data import OVERRIDE
 from .model import Application, mount_of
 from .override_lists import RULE, OverrideLists
@@ -88,8 +88,9 @@ def read(
     if not stack.findings:
         unbuilt_files.mount_opened(plain, stored)
     if decided and stack.findings:
-        stack.findings[:] = list(decided[-1].project_mounts()) or stack.findings
+        stack.findings[:] = decided[-1].explained(stack.findings)
     if decided and not stack.findings:
+        owner_jobs.keep_owners(stack.document)
         notes = notes_of(stack.document)
         for service in notes.keys() & decided[-1].services.keys():
             mounts = decided[-1].services[service]

@@ -11,8 +11,10 @@ from __future__ import annotations
 import json
 import posixpath
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
+from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
@@ -22,13 +24,17 @@ from ...module_utils.model.findings import Finding, error, notice
 from ...module_utils.stackfile import yaml_parser
 from ...module_utils.stackfile.compose import Volume
 from ...module_utils.stackfile.mounts import is_within
+from ...module_utils.stackfile.relative_mounts import ELSEWHERE
 from ...module_utils.stackfile.schema import as_list, as_mapping
-from . import mounts
+from . import development_setup, mounts
 from .model import Application, Service, mount_of
 
 RULE = "volume-overridden"
 # `init` ends its comment on a list that only adds mounts with this sentence.
 OTHERS_STAY = "Its other mounts stay."
+# With this key, which the override files of version 2.0 lack, the Dockerfile alone says which
+# subfolders are sources. Without it, no running service loses a mount that it may have.
+SOURCES = "x-monsterstack-sources"
 _INIT_COMMENT = re.compile(
     r"# (?:The image (?:has the code|lacks)|It has no use for|PostgreSQL 18 starts|It shares"
     r"|No server has|The volume dir-).*"
@@ -62,6 +68,7 @@ class OverrideLists:
         self._before, self._project, self._override = before, project, override
         self._home, self._as_listed = home, as_listed
         self._bodies = as_mapping(project.documents[str(override)].get("services"))
+        self._follows_image = SOURCES in project.documents[str(override)]
         self.services = {name: self._decide(service) for name, service in before.services.items()}
 
     def apply(self) -> None:
@@ -87,11 +94,48 @@ class OverrideLists:
                 )
                 yield error(place, text, remedy, RULE)
 
-    def project_mounts(self) -> Iterator[Finding]:
+    def explained(self, findings: Sequence[Finding]) -> list[Finding]:
+        """Return the errors of mounts that cannot be carried, with what the Dockerfiles add."""
+        by_place = {f"service {name}": name for name in self.services}
+        result = []
+        for found in findings:
+            name = by_place.get(found.where) if found.remedy == ELSEWHERE else None
+            result += (self._large_mounts(name) if name else []) or [found]
+        return list(self._project_mounts()) or list(dict.fromkeys(result))
+
+    def _project_mounts(self) -> Iterator[Finding]:
         """Report the mounts of the whole project that would reach a server."""
         for name, service in self._before.services.items():
             entries = self.services[name].entries
-            yield from mounts.check_project(self._before, service, entries, self._home)
+            yield from development_setup.check_project(self._before, service, entries, self._home)
+
+    def _large_mounts(self, service: str) -> list[Finding]:
+        """Report a service's mounts that are too large, although its image has their files."""
+        before = self._before
+        entries = before.interpolation.fill(
+            self.services[service].entries, before.values, escape=False
+        )
+        found = (
+            mounts.check_large(before, before.services[service], mount_of(one)) for one in entries
+        )
+        return list(filter(None, found))
+
+    @cached_property
+    def _named_folders(self) -> set[Path]:
+        """The folders whose mounts a comment of version 2.0 calls left out."""
+        text = self._project.texts[str(self._override)]
+        return {
+            self._before.path(mount.source)
+            for name, service in self._before.services.items()
+            for mount in service.mounts
+            if _is_named(_comments_of(text, name), mount)
+        }
+
+    def _staying(self, service: Service, listed: Collection[str]) -> list[Volume]:
+        """Return the mounts that stay even if the image has their files."""
+        if not self._follows_image:
+            return mounts.carried_before(self._before, service, self._named_folders)
+        return [mount for mount in service.mounts if _target(mount) in listed]
 
     def _is_readable(self, name: str) -> bool:
         """Return whether the override file keeps a service, and has no invalid value for it."""
@@ -113,7 +157,9 @@ class OverrideLists:
             listed[_target(mount)] = entry
             if folder := _replaced_folder(before, service, mount):
                 result.folders[mount.source] = folder
-        left_out = mounts.for_development(before, service, self._home, listed)
+        left_out = mounts.for_development(
+            before, service, self._home, listed, self._staying(service, listed)
+        )
         users = {
             mount: before.as_written(service, entry)
             for entry in as_list(service.body.get("volumes"))
@@ -167,6 +213,14 @@ def _is_named(comment: str, mount: Volume) -> bool:
     """Return whether the comment of `init` says that it has left a mount out."""
     targets = re.search(r"nothing is mounted at (.*?)\.(?: |$)", comment)
     return bool(targets and mount.target in targets[1].split(", "))
+
+
+def _comments_of(text: str, service: str) -> str:
+    """Return the comments between a service's name and its list of volumes, as one line."""
+    above = reversed(text.split("\n")[: _list_line(text, service)])
+    name = re.compile(rf"\s*[\"']?{re.escape(service)}[\"']?:\s*(?:#.*)?")
+    lines = [line.strip() for line in takewhile(lambda one: not name.fullmatch(one), above)]
+    return " ".join(line.lstrip("# ") for line in reversed(lines) if line.startswith("#"))
 
 
 def _list_line(text: str, service: str) -> int:

@@ -55,10 +55,15 @@ def mounted_texts(application: Application, service: Service) -> Iterator[tuple[
 
 
 class Sources:
-    """The files and folders below `folder`, without links and without those in `skipped`."""
+    """The files and folders below `folder`, without links and without those in `skipped`.
 
-    def __init__(self, folder: Path, skipped: frozenset[Path] = frozenset()) -> None:
-        self.folder = folder
+    Before `git init`, a .gitignore above the folder counts only up to `top`.
+    """
+
+    def __init__(
+        self, folder: Path, skipped: frozenset[Path] = frozenset(), top: Path | None = None
+    ) -> None:
+        self.folder, self._tops = folder, {folder, top or folder}
         self.files: list[Path] = []
         self.folders: list[Path] = []
         self._lines: dict[re.Pattern[str], list[tuple[Path, str]]] = {}
@@ -104,7 +109,7 @@ class Sources:
 
     @cached_property
     def _ignored(self) -> set[Path]:
-        return {self.folder / name for name in git_command.ignored(self.folder)}
+        return {top / name for top in self._tops for name in git_command.ignored(top)}
 
     def is_ignored(self, path: Path) -> bool:
         """Return whether git ignores a path that exists."""

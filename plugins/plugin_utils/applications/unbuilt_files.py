@@ -36,12 +36,22 @@ from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
 from . import image
 from .model import Service
+from .owner_jobs import is_owner_job
 from .proxies import PROXIES
 from .sources import MOST_BYTES, Sources, head_of
 
 RULE = "env-built"
 # Bundlers write these variables into the code while the image is built.
 _INLINED = re.compile(r"(?:VITE|REACT_APP|NEXT_PUBLIC)_")
+_JAVASCRIPT = re.compile(r"\b(?:node(?:js)?|npm|npx|yarn|pnpm|bunx?|deno)\b")
+# These steps only install packages. Any other use of a package manager may run a bundler.
+_INSTALLS = re.compile(
+    r"\b(?:npm|yarn|pnpm|bun)(?: +-\S+)*(?: +(?:install|i|ci|add|prune|cache|config)\b[^&;|]*"
+    r"| *(?=[&;|]|$))"
+)
+_BUILDS = re.compile(
+    r"\b(?:npm|npx|yarn|pnpm|bunx?|deno) |node_modules/\S|\bbuild(?![\w-])|compile|\.sh\b|<<"
+)
 _INDEXES = ("index.html", "index.htm", "index.php")
 
 
@@ -79,6 +89,29 @@ class Build:
         commands = (str(self.body.get(key) or "") for key in ("entrypoint", "command"))
         started = (self._image.entrypoint, self._image.command)
         return "\n".join([*commands, *started, *Sources(self.context).texts.values()])
+
+    @cached_property
+    def _bundled(self) -> str:
+        """The manifests and the code that a bundler in this build can read; "" without one."""
+        steps = self._image.steps
+        runs = (_INSTALLS.sub("", step) for step in steps if step.startswith("RUN"))
+        if not (any(map(_JAVASCRIPT.search, steps)) and any(map(_BUILDS.search, runs))):
+            return ""
+        sources = Sources(self.context)
+        manifests = (file for file in sources.files if file.name == "package.json")
+        texts = sources.texts | {file: _text(file) for file in manifests}
+        return "\n".join(
+            text
+            for file, text in texts.items()
+            if self._copies(os.path.relpath(file, self.context))
+        )
+
+    def _inlines(self, name: str) -> bool:
+        """Return whether the build needs a variable. Its first word is the bundler's package."""
+        package = rf'"[\w@/-]*{re.escape(name.partition("_")[0].lower())}[\w/-]*" *:'
+        return bool(_INLINED.match(name)) and (
+            name in self._bundled or bool(re.search(package, self._bundled))
+        )
 
     @cached_property
     def env_paths(self) -> list[Path]:
@@ -143,7 +176,7 @@ class Build:
 
         `is_used` says whether the stack has another use for a variable.
         """
-        if not self._copies(relative) or self._mounts(relative):
+        if not self._copies(relative) or self._mounts(relative) or is_owner_job(self.body):
             return
         path = self.context / relative
         is_opened = _names(f"{self._recipe}\n{self._code}", relative)
@@ -151,7 +184,7 @@ class Build:
         lacking = [
             name
             for name in self._lacking(path, kind, stored)
-            if not is_used(name) or _INLINED.match(name) or (is_loaded and name in self._code)
+            if not is_used(name) or self._inlines(name) or (is_loaded and name in self._code)
         ]
         text = f"git ignores it, so the image of {self.service} does not get it"
         listing = os.path.relpath(ignore_file(self.context, self._dockerfile))
@@ -161,7 +194,7 @@ class Build:
         )
         if lacking:
             names = ", ".join(lacking[:3]) + (" and more" if lacking[3:] else "")
-            key = "build.args" if any(map(_INLINED.match, lacking)) else "env_file"
+            key = "build.args" if any(map(self._inlines, lacking)) else "env_file"
             remedy = f"Pass the values with `{key}`, or {choice}"
             yield error(str(path), f"{text}, and the service would lack {names}", remedy, RULE)
         elif is_opened and not kind.has_variables:
@@ -193,7 +226,7 @@ class Build:
             name
             for name, value in values.items()
             if value and name not in arguments and not name.startswith("COMPOSE_")
-            if name not in environment or _INLINED.match(name)
+            if name not in environment or self._inlines(name)
         ]
 
 

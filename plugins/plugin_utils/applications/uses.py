@@ -253,7 +253,7 @@ class Mounted:
             is_data = bool(_UPLOADS.fullmatch(path.name))
             # Git keeps a folder without files only so that the application can write there.
             is_used = is_data or bool(_DATA.fullmatch(path.name))
-            if _is_placeholder(path) and (self.others or not self._is_built(path)):
+            if _is_placeholder(path) and (self.others or not self.is_built(path)):
                 is_used = is_used or bool(self.sources.naming(path.name))
             if is_used and (folder := self._as_volume(path, is_data)):
                 yield self._used(Use.FOLDER, path, False, folder)
@@ -284,7 +284,7 @@ class Mounted:
         for path in self.sources.folders:
             # Git ignores what an application writes. The image has the laptop's copy, if any.
             is_own = self.sources.is_ignored(path) and not self.sources.is_ignored(path.parent)
-            if is_own and self._is_named(path) and not self._is_built(path):
+            if is_own and self._is_named(path) and not self.is_built(path):
                 yield self._used(Use.WRITTEN, path, False)
 
     def _shared(self, path: Path) -> Used:
@@ -304,7 +304,7 @@ class Mounted:
         readers = (one for one in self.sources.naming(path.name) if not one.is_relative_to(path))
         return bool(is_given and path.suffix) or any(map(self._is_in_image, readers))
 
-    def _is_built(self, path: Path) -> bool:
+    def is_built(self, path: Path) -> bool:
         return path.name in self.steps or path.name.startswith(("static", "assets", "public"))
 
     def _is_in_image(self, path: Path) -> bool:
@@ -339,7 +339,7 @@ class Mounted:
             if _FOR_DEVELOPERS.fullmatch(path.name) or _DISPOSABLE.fullmatch(path.name):
                 continue
             is_excluded = self.application.is_left_out(self.service, self._in_context(path))
-            if is_excluded and path.is_dir() and self._is_built(path):
+            if is_excluded and path.is_dir() and self.is_built(path):
                 continue
             is_usual = path.name in _BY_CONVENTION and not is_excluded
             if not _is_database_file(path) and (
@@ -349,6 +349,15 @@ class Mounted:
 
     def _in_context(self, path: Path) -> str:
         return os.path.relpath(path, self.service.context or self.top)
+
+
+def is_disposable(file: Path) -> bool:
+    return bool(_DISPOSABLE.fullmatch(file.name))
+
+
+def may_be_data(folder: Path) -> bool:
+    """Return whether a folder has a name that is usual for data."""
+    return bool(_UPLOADS.fullmatch(folder.name) or _DATA.fullmatch(folder.name))
 
 
 def _without_scheme(text: str) -> str:

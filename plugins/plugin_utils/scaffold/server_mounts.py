@@ -1,13 +1,12 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Plan the mounts that services have on a server, and the jobs that make volumes writable."""
+"""Plan the mounts that services have on a server."""
 
 from __future__ import annotations
 
 import os
 import posixpath
 import re
-import shlex
 from dataclasses import dataclass, field
 from itertools import islice
 from pathlib import Path
@@ -19,8 +18,8 @@ from ...module_utils.stackfile.objects import CONFIG_LIMIT
 from ...module_utils.stackfile.relative_mounts import DATA, READ
 from ...module_utils.stackfile.schema import as_list
 from ..applications import mounts as application_mounts
+from ..applications import stored_data
 from ..applications.data import dropped_folders
-from ..applications.kinds import is_database
 from ..applications.model import Application, Service, mount_of
 from ..applications.uses import Mounted, Use
 
@@ -46,7 +45,8 @@ class MountPlan:
         self.volumes: dict[str, str] = {}
         self._folders: dict[Path, str] = {}
         added: dict[str, Mounts] = {name: Mounts() for name in application.services}
-        folders = list(dropped_folders(application))
+        self._staying = {name: self._find_data(one) for name, one in application.services.items()}
+        folders = list(dropped_folders(application, staying=self._staying))
         for mounted in folders:
             self._find_volumes(mounted)
         for mounted in folders:
@@ -73,6 +73,20 @@ class MountPlan:
         name = os.path.relpath(path, self.application.folder)
         return name if name.startswith("../") else f"./{name}"
 
+    def _find_data(self, service: Service) -> dict[Volume, Path]:
+        """Plan volumes for the data in subfolders of sources.
+
+        Return the mounts that must stay, each with an example of the data among its sources.
+        """
+        staying = {}
+        for mount in application_mounts.of_sources(self.application, service):
+            stored = stored_data.of_mount(self.application, service, mount)
+            if stored.example:
+                staying[mount] = stored.example
+            for folder in () if stored.example else stored.folders:
+                self._folders[folder] = self._volume(self._relative(folder))
+        return staying
+
     def _find_volumes(self, mounted: Mounted) -> None:
         folders = [one.folder for one in mounted.used if one.folder]
         for folder in (*folders, *mounted.mounted_by_others()):
@@ -95,7 +109,8 @@ class MountPlan:
 
     def _mounts(self, service: Service, added: Mounts) -> Mounts:
         application, result = self.application, Mounts()
-        dropped = application_mounts.of_sources(application, service)
+        staying = self._staying[service.name]
+        dropped = application_mounts.of_sources(application, service, staying)
         if targets := ", ".join(mount.target for mount in dropped):
             result.reasons.append(f"The image has the code, so nothing is mounted at {targets}.")
         for entry in as_list(service.body.get("volumes")):
@@ -106,6 +121,10 @@ class MountPlan:
                 result.reasons.append(f"It has no use for the project at {mount.target}.")
                 continue
             new, reasons = self._replaced(service, mount)
+            if mount in staying and not new:
+                # A clone may lack the data, so the override file records this decision.
+                example = self._relative(staying[mount])
+                new, reasons = written, [f"It may write to {example}, so {mount.source} stays."]
             (result.entries if new else result.kept).append(new or written)
             result.reasons += reasons
             is_folder = new or _is_written_folder(application, mount)
@@ -162,54 +181,3 @@ def _is_written_folder(application: Application, mount: Volume) -> bool:
     is_read = READ.fullmatch(mount.target) and not DATA.fullmatch(mount.target)
     is_relative = mount.source.startswith((".", str(application.folder)))
     return is_relative and is_folder and not (is_read or application.folder.is_relative_to(path))
-
-
-def user_of(service: Service) -> str:
-    """Return the user that a service's files name, or "" for root."""
-    user = str(service.body.get("user") or service.built.user)
-    return "" if user.partition(":")[0] in ("", "0", "root") else user
-
-
-def owner_job(application: Application, service: Service, mounts: Mounts) -> dict[str, Any]:
-    """Return a job that gives a service's new volumes to its user, or nothing.
-
-    Docker gives an empty volume the owner of the image's folder, or else root, and does so for
-    each new container. The job therefore leaves a file, which also marks its work as done.
-    """
-    user = user_of(service)
-    recipe = application.text(service.dockerfile) if service.dockerfile else ""
-    entries = [
-        entry
-        for entry in mounts.written
-        if "user" in service.body or not _is_prepared(recipe, mount_of(entry).target)
-    ]
-    if not (user and entries) or is_database(service):
-        return {}
-    source = {key: application.written(service, key) for key in ("image", "build")}
-    if source["image"] and service.context:
-        source["build"] = None  # it runs the image that the service builds
-    base = service.built.base or str(service.body.get("image"))
-    lacks_shell = re.search("^scratch$|distroless|chainguard|chiseled", base)
-    if lacks_shell or (not service.context and re.fullmatch(r"[\d:]+", user)):
-        user, source = user.replace("nonroot", "65532"), {"image": "busybox:1.37"}
-    script = " && ".join(
-        f"{{ test -e {path}/.owner || {{ chown -Rf {owner} {path}; chown {owner} {path} && "
-        f"touch {path}/.owner; }}; }}"
-        for owner in [shlex.quote(user)]
-        for path in (shlex.quote(mount_of(entry).target) for entry in entries)
-    )
-    return {
-        **{key: value for key, value in source.items() if value},
-        "user": "0",
-        "entrypoint": ["sh", "-c", script],
-        "healthcheck": {"disable": True},
-        "restart": "no",
-        "volumes": entries,
-    }
-
-
-def _is_prepared(recipe: str, target: str) -> bool:
-    """Return whether a Dockerfile makes a folder, and then changes its owner or that of all."""
-    name, parent = map(re.escape, (posixpath.basename(target), posixpath.dirname(target)))
-    owned = rf"chown [^&;\n]*(?:\b{name}\b|-R[^&;\n]* (?:{parent}|\.)/?\s)"
-    return bool(re.search(rf"(?s)mkdir [^&;\n]*\b{name}\b.*?{owned}", f"{recipe}\n"))

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Sequence
+import textwrap
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -16,22 +17,27 @@ from ...module_utils.model.findings import Finding
 from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.route_labels import rules_of
 from ...module_utils.stackfile.schema import as_list, networks_of, pairs
-from ..applications import debuggers, development
+from ..applications import debuggers, development, development_setup, unused_dockerfile
 from ..applications import mounts as application_mounts
 from ..applications.addresses import SITE, addresses_in
 from ..applications.kinds import is_database
 from ..applications.lint import behind
 from ..applications.model import Application, Service, Target
-from ..applications.override_lists import OTHERS_STAY
+from ..applications.override_lists import OTHERS_STAY, SOURCES
 from ..applications.proxies import COMPANIONS, proxies_of
-from .server_mounts import MountPlan, Mounts, owner_job, user_of
+from . import owner_plan
+from .server_mounts import MountPlan, Mounts
 
 HEADING = f"""\
 # What the application needs on a server. definition.yml lists this file after your Compose files.
 # Edit it freely: init does not write it again. {DOMAIN} is the host of the first route.
+
+# Each release leaves out a mount of code that the image has too, unless this file lists it.
+{SOURCES}: image
 """
 # No stack selects this profile, so its services do not run.
 PROFILE = "not-on-server"
+WIDTH = 100
 
 
 @dataclass(frozen=True)
@@ -60,10 +66,34 @@ class Override:
                     opened.add(change.path[: depth + 1])
                     lines.append(f"{'  ' * depth}{yaml_key(parent)}:")
             tag = "" if not change.replaces else "!reset " if change.value == [] else "!override "
-            indent, value = "  " * len(parents), json.dumps(change.value, ensure_ascii=False)
-            lines += [f"{indent}# {' '.join(change.reason.split())}"] if change.reason else []
-            lines.append(f"{indent}{yaml_key(key)}: {tag}{value}")
+            indent = "  " * len(parents)
+            comment = textwrap.wrap(
+                change.reason,
+                WIDTH - len(indent) - 2,
+                break_long_words=False,
+                break_on_hyphens=False,
+            )
+            lines += [f"{indent}# {line}" for line in comment]
+            lines += _yaml_lines(f"{indent}{yaml_key(key)}: {tag}", change.value, f"{indent}  ")
         return "\n".join([*lines, *([] if self.changes else ["services: {}"]), ""])
+
+
+def _yaml_lines(start: str, value: Any, indent: str) -> list[str]:
+    """Return a value as YAML. `start` begins its first line, and `indent` the others.
+
+    Texts have quotes, because Compose and PyYAML read some plain words as different types.
+    """
+    line = start + json.dumps(value, ensure_ascii=False)
+    if isinstance(value, Mapping) and value:
+        inner = [(f"{indent}{yaml_key(key)}: ", one) for key, one in value.items()]
+    elif isinstance(value, list) and value and (len(line) > WIDTH or "\\n" in line):
+        inner = [(f"{indent}- ", one) for one in value]
+    elif isinstance(value, str) and re.fullmatch(r"[!-~][ -~]*\n(?:[ -~]+\n)*", value):
+        return [f"{start}|", *(indent + one for one in value.splitlines())]
+    else:
+        return [line]
+    lines = (text for head, one in inner for text in _yaml_lines(head, one, f"{indent}  "))
+    return [start.rstrip(), *lines]
 
 
 def yaml_key(name: str) -> str:
@@ -80,6 +110,7 @@ def plan(application: Application, definition: Definition, root: Path) -> Overri
         Change(("volumes", name), {}, f"It replaces {source}.")
         for name, source in mounts.volumes.items()
     ]
+    planner.add_owner_jobs(mounts)
     for service in application.services.values():
         if service.name in planner.left_out:
             planner.leave_out(service)
@@ -92,6 +123,7 @@ def plan(application: Application, definition: Definition, root: Path) -> Overri
             planner.trust_edge(service)
     planner.name_networks()
     planner.result.findings += application_mounts.empty_images(application)
+    planner.result.findings += unused_dockerfile.check(application, planner.front)
     return Override(planner.result.changes, list(dict.fromkeys(planner.result.findings)))
 
 
@@ -100,7 +132,7 @@ class _Planner:
         self.application, site = application, definition.routes[0]
         self.target = Target(site["service"], int(site["port"]))
         self.domain, self.result = site_variables(definition)[DOMAIN], Override()
-        self.jobs: dict[str, str] = {}  # the job that each service waits for
+        self.jobs: list[owner_plan.OwnerJob] = []
         routed = [route["service"] for route in definition.routes]
         self.front = behind(application, routed)
         self.replaced = [
@@ -125,17 +157,33 @@ class _Planner:
         )
         self._change(service, ["profiles"], [PROFILE], reason)
 
+    def add_owner_jobs(self, mounts: MountPlan) -> None:
+        written = {
+            name: one.written for name, one in mounts.services.items() if name not in self.left_out
+        }
+        self.jobs = owner_plan.plan(self.application, written)
+        for job in self.jobs:
+            arguments = {
+                one.name: self._with_site(one.value)
+                for one in self.addresses
+                if one.service.name == job.services[0] and one.is_argument and one.is_certain
+            }
+            names = " and ".join(job.services)
+            reason = f"It runs first, and makes the volumes of {names} writable for {job.user}."
+            self.result.changes.append(Change(("services", job.name), job.body(arguments), reason))
+
     def set_dependencies(self, service: Service) -> None:
         needs = networks_of(service.body.get("depends_on"))
         done = {"condition": "service_completed_successfully"}
-        job = {self.jobs[service.name]: done} if service.name in self.jobs else {}
+        jobs = {job.name: done for job in self.jobs if service.name in job.services}
         if gone := [name for name in needs if name in self.left_out]:
             started = {"condition": "service_started"}
             kept = {name: needs[name] or started for name in needs if name not in gone}
             reason = f"It does not wait for {', '.join(gone)}."
-            self._change(service, ["depends_on"], kept | job, reason)
-        elif job:
-            self._change(service, ["depends_on", *job], done, "")
+            self._change(service, ["depends_on"], kept | jobs, reason)
+        else:
+            for name in jobs:
+                self._change(service, ["depends_on", name], done, "")
         links = {str(one): str(one).partition(":")[0] for one in as_list(service.body.get("links"))}
         if gone := [name for name in links.values() if name in self.left_out]:
             rest = [link for link, name in links.items() if name not in gone]
@@ -147,17 +195,10 @@ class _Planner:
             # The list only adds mounts, because each release leaves out those for development.
             path, reason = ("services", service.name, "volumes"), " ".join(mounts.reasons)
             self.result.changes.append(Change(path, mounts.entries, f"{reason} {OTHERS_STAY}"))
-        if job := owner_job(application, service, mounts):
-            name, user = f"{service.name}-owner", user_of(service)
-            reason = f"It runs first, and makes the volumes of {service.name} writable for {user}."
-            self.result.changes.append(Change(("services", name), job, reason))
-            self.jobs[service.name] = name
-        elif mounts.written and service.body.get("user") and is_database(service):
+        if mounts.written and service.body.get("user") and is_database(service):
             self._change(service, ["user"], [], "Its image's own user can write to the volume.")
         entries = [*mounts.kept, *mounts.entries]
-        self.result.findings += application_mounts.check_project(
-            application, service, entries, root
-        )
+        self.result.findings += development_setup.check_project(application, service, entries, root)
 
     def turn_debuggers_off(self, service: Service) -> None:
         for name, off in debuggers.variables(service).items() if service.name in self.front else ():

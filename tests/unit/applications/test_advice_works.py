@@ -19,16 +19,16 @@ def read(site):
 def test_the_advice_for_a_mount_of_the_project_works_as_printed(tmp_path):
     site = Site(tmp_path, "advice-copy-outside-context")
     web, db = (re.findall("`(.*?)`", finding.remedy) for finding in read(site).findings)
-    (tmp_path / OVERRIDE).write_text(
-        f"services:\n  web:\n    {web[0]}\n    {web[1]}\n  db:\n    {db[0]}\n"
-    )
-    with (tmp_path / "tools/php/Dockerfile").open("a") as dockerfile:
-        dockerfile.write(web[2])
-    assert web[1:] == [
+    assert web == [
         'build: {"context": ".", "dockerfile": "tools/php/Dockerfile"}',
         "COPY . /var/www/html",
     ]
-    assert len(db) == 1
+    file = tmp_path / "compose.yml"
+    file.write_text(file.read_text().replace("build: tools/php", web[0]))
+    with (tmp_path / "tools/php/Dockerfile").open("a") as dockerfile:
+        dockerfile.write(web[1])
+    (tmp_path / OVERRIDE).write_text(f"services:\n  db:\n    {db[0]}\n")
+    assert "volumes" not in site.services()["web"]
     assert [mount["source"] for mount in site.services()["db"]["volumes"]] == ["rows"]
     assert [finding.rule for finding in site.findings()] == ["route-debugger"]
 

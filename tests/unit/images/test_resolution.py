@@ -508,7 +508,8 @@ REFUSALS: dict[str, tuple[list[dict[str, Any]], list[str], list[str]]] = {
         [answer("ngnix", "unauthorized", message="denied: requested access is denied")],
         [],
         [
-            "ngnix:9: there is no such image, or it is private. Check its name. A private image "
+            "ngnix:9: there is no such image, or it is private. Check its name. If a Dockerfile of "
+            "the project makes it, add `build: .` to its service. A private image "
             "needs a login that may read it: under `registries` in the inventory, or "
             "registry_user and registry_password for the cluster's registry."
         ],

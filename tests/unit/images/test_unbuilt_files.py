@@ -23,6 +23,15 @@ ONLY_CODE = {"Dockerfile": "FROM a\nCOPY src /app"}
 SECRET = {"secrets/db": "made-up"}
 LOADS = "import dotenv\nkey = os.environ['STRIPE_KEY']\n"
 
+
+def bundled(steps, package="vite", base="node:26"):
+    return {
+        ".env": "VITE_API=/api",
+        "package.json": f'{{"devDependencies": {{"{package}": "*"}}}}',
+        "Dockerfile": f"FROM {base}\nCOPY . .\n{steps}\n",
+    }
+
+
 # Each row: files, the keys of web, further services, the sent secrets, and the findings' levels.
 CASES = {
     "passed with env_file": ({}, PASSED, {}, [], []),
@@ -51,7 +60,24 @@ CASES = {
     "in a subfolder": ({"api/.env": "A=1"}, PASSED, {}, [], ["error"]),
     "with another ending": ({"live.env": "A=1", ".gitignore": "*.env"}, PASSED, {}, [], ["error"]),
     "only process.env": ({"app.js": "const a = process.env;"}, PASSED, {}, [], []),
-    "for a bundler": ({".env": "VITE_API=/api"}, PASSED, {}, [], ["error"]),
+    "for a bundler": (bundled("RUN npm ci && npm run build"), PASSED, {}, [], ["error"]),
+    "for a bundler in a script": (bundled("RUN ./release.sh"), PASSED, {}, [], ["error"]),
+    "for a bundler in an earlier stage": (
+        bundled("RUN yarn dist\nFROM nginx\nCOPY --from=0 /dist /srv"),
+        PASSED,
+        {},
+        [],
+        ["error"],
+    ),
+    "for a bundler, and only installed": (bundled("RUN npm ci --omit=dev"), PASSED, {}, [], []),
+    "for a bundler that is not there": (bundled("RUN npm run build", "tsx"), PASSED, {}, [], []),
+    "for another image's bundler": (
+        bundled("RUN apt-get install build-essential && make build", base="python:3"),
+        PASSED,
+        {},
+        [],
+        [],
+    ),
     "a second env file": ({".env.local": "A=1"}, PASSED, {}, [], ["error"]),
     "another name": ({".env.prod": "A=1"}, {"env_file": [".env", ".env.prod"]}, {}, [], []),
     "a secret": (SECRET | {"app.py": "open('/run/secrets/db')"}, PASSED, {}, [], []),

@@ -1,0 +1,28 @@
+---
+minor_changes:
+  - >-
+    ``init`` judges a mounted subfolder by the Dockerfile, and no longer by its name. A folder with
+    code that the image has at the same place is left out, and the data in it gets a volume.
+  - >-
+    If only a mount gives the services their code, ``init`` calls that a set-up for development, and
+    says which image each service needs.
+  - >-
+    ``init`` advises ``build: .`` for an image such as ``shop:1`` beside an unused Dockerfile.
+  - >-
+    ``init`` writes one job for the volumes of one user and image, as readable YAML. The job leaves
+    no file ``.owner`` in the volume. Existing override files keep working.
+bugfixes:
+  - >-
+    The lint reports no variables of the job ``SERVICE-owner``, which only changes owners.
+  - >-
+    ``env-built`` asks for ``build.args`` only if the Dockerfile runs a bundler.
+  - >-
+    A read-only mount that is too large for configs is left out if the image has its files.
+  - >-
+    For a written file, ``bind-written`` no longer advises a volume that would hide the image's code.
+breaking_changes:
+  - >-
+    With an override file of version 2.0, no release leaves out a mount that it kept before. But a
+    mount such as ``./src:/app/src`` that you added after ``init``, or whose comment you deleted,
+    now arrives on the server. To leave out every mount of code that the image has, add the line
+    ``x-monsterstack-sources: image`` to ``compose.server.yml``.

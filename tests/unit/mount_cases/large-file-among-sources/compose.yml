@@ -1,0 +1,6 @@
+---
+services:
+  web:
+    build: .
+    ports: ["8000:8000"]
+    volumes: ["./gallery:/srv/gallery"]
