@@ -15,6 +15,7 @@ from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 from ..module_utils.engine import private_files
 from ..module_utils.model.findings import Finding, Level
 from ..module_utils.stackfile.definition import FILE
+from ..plugin_utils.applications.web_service import Hidden
 from ..plugin_utils.output import printing
 from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.output.subcommands import Invocation
@@ -149,7 +150,7 @@ class ActionModule(ControllerAction):
         if invocation and invocation.yes:
             return ""
         try:
-            answer = self._display.prompt_until(question)
+            answer = self._display.prompt_until(question, private=isinstance(question, Hidden))
         except AnsiblePromptNoninteractive:
             return ""
         except AnsiblePromptInterrupt:

@@ -79,7 +79,7 @@ def translate(
         of_includes = set(interpolation.unset)
         result.document = _merged(project, interpolation, settings.values)
         optional = interpolation.unset - of_includes - interpolation.required.keys()
-        interpolation.unset -= _replaced(project, settings.values, optional)
+        interpolation.unset -= _replaced(project, settings, optional)
     except ComposeError as problem:
         return Translation(errors=[error(file, str(problem), "Correct it.")])
     for found in interpolation.findings(project.texts):
@@ -114,16 +114,24 @@ def move_to_plan(stack: StackFile) -> None:
     stack.document = with_notes(stack.document, notes)
 
 
-def _replaced(project: includes.Project, values: Mapping[str, str], unset: set[str]) -> set[str]:
-    """Return the `unset` variables that stand only in values which a later file replaces."""
+def _replaced(project: includes.Project, settings: Settings, unset: set[str]) -> set[str]:
+    """Return the `unset` variables that stand only in values which a later file replaces.
+
+    The values of a service that the profiles leave out count as replaced too.
+    """
     if not unset or len(project.documents) < 2:
         return set()
     marks = {name: f"unset.{name}.unset" for name in unset}
     try:
-        merged = str(_merged(project, Interpolation(), {**values, **marks}))
+        merged = _merged(project, Interpolation(), {**settings.values, **marks})
     except ValueError:  # a mark is no valid port
         return set()
-    return {name for name, mark in marks.items() if mark not in merged}
+    merged["services"] = {
+        name: body
+        for name, body in merged.get("services", {}).items()
+        if not (own := profiles_of(body)) or {"*", *own} & set(settings.profiles)
+    }
+    return {name for name, mark in marks.items() if mark not in str(merged)}
 
 
 def _merged(

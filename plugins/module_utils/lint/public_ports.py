@@ -17,6 +17,7 @@ from ..stackfile.schema import as_list, as_mapping
 
 WITHHELD, UNDECLARED = "port-withheld", "port-undeclared"
 EXPOSED = "port-exposed"  # listed in model/check_names.py
+_CLOSES = "no longer"
 _PLACE = "under stack_definition in definition.yml"
 
 
@@ -60,11 +61,11 @@ def check_withheld(document: Api, ports: Sequence[StackPort]) -> Iterator[Findin
     withheld = [
         item
         for item in ports
-        if item.is_withheld and (item.is_open or not item.is_listed_empty)
+        if item.is_withheld and (item.is_open or not (item.is_listed_empty or item.is_chosen))
         if item.is_open or item.reason is not Reason.ROUTED
     ]
     for service, reason, group in _grouped(withheld):
-        state = "no longer" if any(item.is_open for item in group) else "not"
+        state = _CLOSES if any(item.is_open for item in group) else "not"
         text = f"port {_numbers(group)} is {state} published, because {reason}"
         first = group[0].port
         publish = _line(document, _with_public(group, ports))
@@ -75,10 +76,11 @@ def check_withheld(document: Api, ports: Sequence[StackPort]) -> Iterator[Findin
 
 
 def plan_lines(findings: Iterable[Finding]) -> list[str]:
+    """Name the ports that this release closes. The lint's notice is enough for the others."""
     return [
         f"{finding.where.removeprefix('service ')}: {finding.problem}"
         for finding in findings
-        if finding.rule == WITHHELD
+        if finding.rule == WITHHELD and _CLOSES in finding.problem
     ]
 
 

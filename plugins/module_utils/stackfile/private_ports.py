@@ -37,7 +37,8 @@ class StackPort:
     """A port of a stack file. A private one has a `reason`.
 
     With `is_open`, the running service publishes it. With `is_listed_empty`, its service's entry
-    under `public_ports` is empty, which closes even an open port.
+    under `public_ports` is empty, which closes even an open port. With `is_chosen`, a Compose
+    stack has any entry for its service, as `init` writes it for a closed port.
     """
 
     service: str
@@ -46,6 +47,7 @@ class StackPort:
     is_open: bool = False
     is_declared: bool = False
     is_listed_empty: bool = False
+    is_chosen: bool = False
 
     @property
     def is_withheld(self) -> bool:
@@ -90,6 +92,7 @@ def find(document: Api, running: Mapping[str, Api]) -> list[StackPort]:
         exposure = _exposure(document, name)
         declared = exposure.declared
         is_empty = declared is not None and not declared
+        is_chosen = declared is not None and exposure.is_compose
         live = [Port(**port) for port in running.get(name, {}).get("ports", ())]
         ports = _ports(name, as_mapping(body).get("ports"))
         # Each running port belongs to one entry; an entry without a number gets what is left.
@@ -99,7 +102,8 @@ def find(document: Api, running: Mapping[str, Api]) -> list[StackPort]:
                 live.remove(match)
             is_declared = port.target in (declared or ())
             reason = exposure.reason(port)
-            result.append(StackPort(name, port, reason, bool(match), is_declared, is_empty))
+            item = StackPort(name, port, reason, bool(match), is_declared, is_empty, is_chosen)
+            result.append(item)
     return result
 
 

@@ -72,7 +72,7 @@ class _Reader:
     def __init__(self, files: ContainerFiles) -> None:
         self.files, self.has_gaps, self.folder = files, False, "/etc/nginx"
         command = files.service.command
-        self.given = re.findall(r"nginx(?: -\w+)* -c (/[^\s;]+)", command)
+        self.given = re.findall(r"\b(?:nginx|openresty) (?:.* )?-c (/[^\s;]+)", command)
         found = re.findall(r"envsubst[^<]*< *(/[^\s>]+) *> *(/[^\s;&]+)", command)
         self.written = {target: source for source, target in found}
         # A script may write anything into the configuration.

@@ -13,6 +13,8 @@ from ...module_utils.dialect.site_variable import site_variables
 from ...module_utils.model.findings import Finding, warning
 from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.dialect import notes_of, with_notes
+from ..stackfile.env_files import NONE_STORED, Stored
+from ..stackfile.plain_stacks import PlainStack, values_of
 from .model import Application
 from .on_server import ServerApplication
 from .proxies import Proxy, proxies_of
@@ -67,3 +69,32 @@ def noted(
             ports = {one.service: one.port for one in reversed(proxy.upstreams) if one.port}
             notes[name].upstreams = {one: ports[one] for one in sorted(ports) if one in notes}
     return with_notes(document, notes)
+
+
+def note_in(
+    plain: PlainStack,
+    folder: str | Path,
+    definition: Definition,
+    given: Mapping[str, str],
+    stored: Stored = NONE_STORED,
+) -> None:
+    """Add the upstreams of the routed proxies to the notes of a translated Compose file."""
+    notes = notes_of(plain.read.document)
+    if plain.read.findings or len(notes) < 2 or not definition.routes:
+        return
+    paths = [Path(os.path.abspath(Path(folder, file))) for file in plain.files]
+    values = site_variables(definition) | values_of(folder, definition, given, stored)
+    copies = {
+        Path(os.path.normpath(stored.root / key)): text.removeprefix("\ufeff")
+        for key, text in stored.texts.items()
+    }
+    try:
+        application = ServerApplication(paths, definition, values, copies)
+    except ValueError:
+        return  # only Docker's client can read the files
+    for name, proxy in reached(application, routed_services(definition)).items():
+        if name in notes:
+            # A service with several ports is ready when the first one listens.
+            ports = {one.service: one.port for one in reversed(proxy.upstreams) if one.port}
+            notes[name].upstreams = {one: ports[one] for one in sorted(ports) if one in notes}
+    plain.read.document = with_notes(plain.read.document, notes)

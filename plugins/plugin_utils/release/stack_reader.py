@@ -27,7 +27,7 @@ from ...module_utils.stackfile.definition_data import (
 )
 from ...module_utils.stackfile.routes import EDGE
 from ...module_utils.stackfile.schema import as_mapping
-from ..applications import on_server
+from ..applications import on_server, upstreams
 from ..backup import rehearsal
 from ..databases import postgres
 from ..env import instance_files, stack_vault
@@ -52,7 +52,10 @@ def read_stack(
         definition = instances.with_domain(definition, entry_of(name, templar).domain)
     if tag is not None:
         values[str(definition.tag_variable or plain_stacks.TAG_VARIABLE)] = tag
-    return on_server.read(folder, definition, values, name, stored_files(templar, stack))
+    stored = stored_files(templar, stack)
+    plain = on_server.read(folder, definition, values, name, stored)
+    upstreams.note_in(plain, folder, definition, values, stored)
+    return plain
 
 
 def with_env(

@@ -35,7 +35,7 @@ from ..applications.model import Application
 from ..applications.proxies import proxies_of
 from ..runtime import ignored_folders
 from ..stackfile import env_files
-from . import port_choices, project, server_override
+from . import forwarded_hint, port_choices, project, server_override, shell_values
 from .application_servers import Server, hosts_text, is_address
 from .port_choices import UNROUTED
 from .project import File, text_or_empty
@@ -53,10 +53,6 @@ OTHER_SETTINGS = (
     "{} is a project with other settings, and init overwrites nothing. "
     "Edit these files instead: {}."
 )
-FORWARDED = (
-    "TLS ends at the edge. If logins fail or links begin with http://, let the application trust "
-    "the header X-Forwarded-Proto from 10.0.0.0/8. The manual's page First deploy shows how."
-)
 OFFER = "Do you want hourly backups? They need an S3 bucket or an SFTP server. [Y/n]"
 ADD_BACKUPS = (
     "Once the site runs, set up its backups: "
@@ -70,6 +66,10 @@ stack_definition:
   files: {files}  # an override file is read only if it is listed
 """
 PRIVATE = "  private: true  # strangers get the 503 page, until `monsterstack open`\n"
+STARTS_PRIVATE = (
+    "The site starts private: `monsterstack link` lets your browser in, and `monsterstack open` "
+    "everybody."
+)
 
 
 @dataclass(frozen=True)
@@ -92,7 +92,7 @@ class Plan:
 
     `docker_ignored` has the lines that each .dockerignore needs, and `linted` the stack to lint.
     `predicted` are that lint's findings, for a dry run. The files in `replaced` get a new
-    content, and `command` releases the result.
+    content, and `command` releases the result. `typed` has the answered values for the vault.
     """
 
     files: dict[str, File]
@@ -104,6 +104,7 @@ class Plan:
     replaced: dict[str, File] = field(default_factory=dict)
     command: str = "ansible-playbook monsterstack.swarm.site"
     predicted: list[Finding] = field(default_factory=list)
+    typed: dict[str, str] = field(default_factory=dict, repr=False)
 
 
 @dataclass(frozen=True)
@@ -190,6 +191,7 @@ def _around(
     given = {name: value.replace(SITE, domain) for name, value in own.items()}
     app = Application(paths, given, planned)
     choices = _port_choices(app, options, domain, ask)
+    typed = shell_values.asked(app, ask)
     listed = [os.path.relpath(path, home) for path in (*paths, home / OVERRIDE)]
     host = f"{{{{ {layout.site} if stack == '{stack}' else stack ~ '.preview.' ~ {layout.site} }}}}"
     written = DEFINITION.format(files=json.dumps(listed, ensure_ascii=False))
@@ -201,7 +203,7 @@ def _around(
     _reject_collisions(folder, texts)
     texts[f"stacks/{stack}/{OVERRIDE}"] = override.text()
     if not (planned or any(found.level == Level.ERROR for found in override.findings)):
-        _validate(home, paths, override.text(), given)
+        _validate(home, paths, override.text(), given | shell_values.stand_ins(app))
     names = " and ".join(os.path.relpath(path, folder) for path in paths)
     signer = "Let's Encrypt" if options.email else "the edge's issuer"
     signer = signer if layout.is_trusted else "a private CA, which browsers do not trust"
@@ -223,6 +225,7 @@ def _around(
             f"{route['service']}:{route['port']}, with a certificate from {signer}."
             for route in definition.routes
         ),
+        *([] if options.public else [STARTS_PRIVATE]),
         *(
             f"The port {port} is {answer}."
             for port, answer in choices.items()
@@ -233,7 +236,7 @@ def _around(
             for name, service in app.services.items()
             if service.body.get("network_mode") == "host"
         ),
-        FORWARDED,
+        *forwarded_hint.lines(app, definition, override),
     ]
     files = project.password(folder) | {name: File(text.encode) for name, text in texts.items()}
     copies = {os.path.relpath(file, folder): text for file, text in planned.items()}
@@ -249,8 +252,8 @@ def _around(
         docker_ignored.setdefault(folder / ".dockerignore", []).extend(foreign)
     plan = Plan(files, ignored, lines, override.findings, docker_ignored, stack)
     planned[home / OVERRIDE] = override.text()
-    found = application_lint.check([*paths, home / OVERRIDE], definition, given, planned)
-    return replace(plan, predicted=found)
+    found = application_lint.check([*paths, home / OVERRIDE], definition, given | typed, planned)
+    return replace(plan, predicted=found, typed=typed)
 
 
 def _port_choices(

@@ -21,6 +21,7 @@ from urllib.parse import urlsplit
 
 import yaml
 
+from ...module_utils.engine import git_command
 from ...module_utils.preflight.variables import check_stack_names, stack_names
 from ..runtime.vocabulary import COLLECTION, role_variables
 
@@ -29,6 +30,8 @@ EXAMPLE_NAME = re.compile(r"\bshop\b")
 # Part of host names, image names and variables, with room for a preview's ending.
 NAME = re.compile(r"[a-z](?:[a-z0-9-]{0,28}[a-z0-9])?")
 PASSWORD = ".vault-password"
+# The pipeline's file for each provider.
+_PROVIDERS = {"gitlab": ".gitlab-ci.yml", "github": ".github/workflows/deploy.yml"}
 _PIPELINE = re.compile(r"\.git(?:lab|hub)|ci/|requirements|inventory/.*/(?:previews|registry)\.yml")
 
 
@@ -79,6 +82,8 @@ def pipeline(folder: Path, stack: str, url: str | None) -> dict[str, File]:
     if url and "://" in url and urlsplit(url).password:
         raise ValueError("collection_url: it has a password, which would be committed. Remove it.")
     found = {name: file for name, file in example_files(stack).items() if _PIPELINE.match(name)}
+    for provider in _PROVIDERS.keys() - _providers(folder):
+        del found[_PROVIDERS[provider]]
     found["constraints.txt"] = File(_constraints)
     archive = f"vendor/monsterstack-swarm-{_version()}.tar.gz"
     source = {"name": url, "type": "git"} if url else {"name": f"./{archive}", "type": "file"}
@@ -88,6 +93,18 @@ def pipeline(folder: Path, stack: str, url: str | None) -> dict[str, File]:
     if "vendor/" in (text_or_empty(folder / "requirements.yml") or requirements):
         found[archive] = File(_packed if (COLLECTION / "MANIFEST.json").exists() else _built)
     return found
+
+
+def _providers(folder: Path) -> set[str]:
+    """Return the provider that the origin's host names, else those with files here, else all."""
+    origin = git_command.text(folder, "config", "remote.origin.url").lower()
+    host = re.split(r"[:/]", re.sub(r"^\w+://", "", origin, count=1).rpartition("@")[2])[0]
+    with_files = {
+        name
+        for name, file in _PROVIDERS.items()
+        if any(os.path.lexists(folder / one) for one in (f".{name}", file))
+    }
+    return {name for name in _PROVIDERS if name in host} or with_files or set(_PROVIDERS)
 
 
 def password(folder: Path) -> dict[str, File]:

@@ -161,6 +161,27 @@ def test_the_pipelines_files_do_not_collide_with_the_applications_files(tmp_path
     assert ("-e tag=" in str(workflow)) == ("build" in source)
 
 
+GITLAB, GITHUB = ".gitlab-ci.yml", ".github/workflows/deploy.yml"
+
+
+@pytest.mark.parametrize(
+    ("origin", "present", "expected"),
+    [
+        ("git@github.com:gitlab/blog.git", "", {GITHUB}),
+        ("https://me:github@gitlab.example.com:8443/github/blog", ".github/funding.yml", {GITLAB}),
+        ("ssh://git@code.example.com/blog", GITLAB, {GITLAB}),
+        ("", ".github/workflows/test.yml", {GITHUB}),
+        ("/srv/github/blog", "", {GITLAB, GITHUB}),
+    ],
+)
+def test_the_origin_or_existing_files_choose_the_provider(tmp_path, origin, present, expected):
+    subprocess.run(["git", "init", "--quiet", tmp_path], check=True)
+    subprocess.run(["git", "-C", tmp_path, "config", "remote.origin.url", origin], check=True)
+    planned = plan(tmp_path, {"compose.yml": WEB, present or "README": ""})
+    planned = compose_project.with_pipeline(planned, tmp_path, "blog", None)
+    assert planned.files.keys() & {GITLAB, GITHUB} == expected
+
+
 @pytest.mark.parametrize(
     ("records", "warns"),
     [
@@ -200,9 +221,10 @@ def in_terminal(folder, words, answers):
                 output += os.read(ours, 4096)
             elif process.poll() is not None:
                 break
-            elif output.rstrip().endswith(b"]"):
+            elif output.rstrip().endswith((b"]", b"later:", b"(hidden):")):
                 # The answer is repeated, because the prompt discards early input.
-                os.write(ours, answers.get(output.rpartition(b"Port ")[2].split()[0], b""))
+                question = output.rstrip().splitlines()[-1]
+                os.write(ours, next((answers[key] for key in answers if key in question), b"\r"))
         process.kill()
     os.close(ours)
     os.close(theirs)
@@ -220,7 +242,7 @@ def test_init_asks_for_each_port_and_its_project_passes_the_lint(tmp_path):
     for name, text in (files | {".gitignore": "mine"}).items():
         (tmp_path / name).write_text(text)
     words = ["init", ".", "--stack=blog", "--host=root@192.0.2.11", "--domain=blog.test"]
-    answers = {b"web:80:": b"site\r", b"api:81:": b"/api\r"}
+    answers = {b"is the site?": b"web:80\r", b"Port api:81": b"/api\r"}
     code, output = in_terminal(tmp_path, [*words, "--email=ops@blog.test"], answers)
     assert code == 0, output
     assert {name: (tmp_path / name).read_text() for name in files} == files
