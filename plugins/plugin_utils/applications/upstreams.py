@@ -5,9 +5,8 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
-from typing import Any
 
 from ...module_utils.dialect.site_variable import site_variables
 from ...module_utils.model.findings import Finding, warning
@@ -44,31 +43,6 @@ def check(application: Application, definition: Definition) -> Iterator[Finding]
         )
         for lost in proxy.lost_schemes:
             yield warning(lost.place, problem, f"{lost.remedy}.", RULE)
-
-
-def noted(
-    document: dict[str, Any],
-    paths: Sequence[Path],
-    definition: Definition,
-    values: Mapping[str, str],
-    planned: Mapping[Path, str] | None = None,
-) -> dict[str, Any]:
-    """Return a translated Compose file whose notes have the upstreams of its routed proxies."""
-    notes = notes_of(document)
-    if len(notes) < 2 or not definition.routes:
-        return document
-    paths = [Path(os.path.abspath(path)) for path in paths]
-    values = site_variables(definition) | dict(values)
-    try:
-        application = ServerApplication(paths, definition, values, planned)
-    except ValueError:
-        return document  # only Docker's client can read the files
-    for name, proxy in reached(application, routed_services(definition)).items():
-        if name in notes:
-            # A service with several ports is ready when the first one listens.
-            ports = {one.service: one.port for one in reversed(proxy.upstreams) if one.port}
-            notes[name].upstreams = {one: ports[one] for one in sorted(ports) if one in notes}
-    return with_notes(document, notes)
 
 
 def note_in(

@@ -49,7 +49,7 @@ from ...module_utils.stackfile.route_values import observed_gateways, without_ga
 from ...module_utils.stackfile.routes import EDGE, labels_of
 from ...module_utils.stackfile.schema import as_list
 from .. import _compat
-from ..applications import env_advice, on_server, public_secrets, unbuilt_files, upstreams
+from ..applications import env_advice, on_server, public_secrets, unbuilt_files
 from ..applications import lint as application_lint
 from ..databases import postgres
 from ..output import printing
@@ -267,9 +267,6 @@ def describe(
             Path(os.path.normpath(stored.root / key)): text.encode().decode("utf-8-sig")
             for key, text in stored.texts.items()
         }
-        plain.read.document = upstreams.noted(
-            plain.read.document, paths, definition, known_values, copies
-        )
         linted = application_lint.check(paths, definition, known_values, copies)
         if not running.get("running"):  # the data of a running stack depends on its secrets
             linted += public_secrets.check(paths, definition, known_values, copies)
