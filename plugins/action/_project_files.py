@@ -63,7 +63,8 @@ class ActionModule(ControllerAction):
             elif is_new_stack:
                 is_new = "ansible.cfg" in files
                 inventory = folder / "inventory" if is_new else Path(task_vars["inventory_dir"])
-                plan.lines.extend(first_vault.for_new_stack(folder, inventory, plan.linted, is_new))
+                told = first_vault.for_new_stack(folder, inventory, plan.linted, is_new, plan.typed)
+                plan.lines.extend(told)
             # Last, so that the inventory never lists a stack without its files.
             for name, new in () if dry else plan.replaced.items():
                 private_files.rewrite(folder / name, new.content())

@@ -7,7 +7,7 @@ from __future__ import annotations
 import os
 import re
 import secrets
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
@@ -20,17 +20,17 @@ from ...module_utils.images import build_contexts
 from ...module_utils.stackfile.definition import FILE, VARIABLE
 from ...module_utils.stackfile.definition_data import OVERRIDE, Definition
 from ...module_utils.volumes import local_folder
-from ..applications import on_server, open_values
+from ..applications import on_server
 from ..applications.model import Application
 from ..env import encrypted_files, local_edits
 from ..env.stack_vault import StackVault
-from ..stackfile import env_files
+from ..stackfile import env_files, env_text
 from ..stackfile.env_examples import example_of
 from ..stackfile.env_files import EnvFile, Stored
 from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
 from ..stackfile.selection import content_of
-from . import compose_project, first_secrets, project
+from . import compose_project, first_secrets, project, shell_values
 from .first_secrets import FirstSecrets
 from .project import PASSWORD, File, text_or_empty
 
@@ -83,17 +83,25 @@ def _add_password(folder: Path, plain: PlainStack) -> None:
     private_files.rewrite(config, text if count else f"{setting}\n{text}")
 
 
-def for_new_stack(folder: Path, inventory: Path, stack: str, is_new_project: bool) -> list[str]:
+def for_new_stack(
+    folder: Path, inventory: Path, stack: str, is_new_project: bool, typed: Mapping[str, str]
+) -> list[str]:
     """Copy the values of a stack that `init` or `add` has written, and return lines for the user.
 
-    Raises OSError and ValueError.
+    `typed` has the user's answers for variables without a value. Raises OSError and ValueError.
     """
     home = folder / "stacks" / stack
     definition = Definition.of(content_of(DataLoader(), str(home / FILE))[VARIABLE])
-    application = Application(compose_project.listed_files(home / FILE))
-    plain = on_server.read(home, definition, open_values.stand_ins(application), stack)
+    application = Application(compose_project.listed_files(home / FILE), typed)
+    given = {**shell_values.stand_ins(application), **typed}
+    plain = on_server.read(home, definition, given, stack)
     vault = StackVault(inventory, stack, plain.value_files, Stored.of(home, {}))
     before = FirstSecrets(dict(_first_texts(plain, vault.stored)), text_or_empty(home / OVERRIDE))
+    dotenv = plain.env_files[0]
+    key = vault.stored.key(dotenv.path)
+    for name, value in typed.items() if key in before.texts or not dotenv.path.exists() else ():
+        text = before.texts.get(key, "")
+        before.texts[key] = env_text.with_value(text, name, value, dotenv.formats)
     folders = map(Path, plain.read.data_folders.values())
     has_data = any(local_folder.content(path).databases for path in folders)
     first = first_secrets.plan(application, definition, vault, before, has_data)
