@@ -133,24 +133,27 @@ def in_terminal(command, typed, cwd, env):
 
 
 @pytest.mark.extended
-@pytest.mark.parametrize("fails", [True, False], ids=["failed", "good"])
 def test_a_deploy_asks_before_the_build_and_keeps_the_answer_until_it_succeeds(
-    tmp_path, monkeypatch, fails
+    tmp_path, monkeypatch
 ):
-    runs = []
+    runs, kept = [], []
 
-    def run(command, cwd, env, **_options):
+    def run_twice(command, cwd, env, **_options):
         (tmp_path / "stacks/shop/uploads").mkdir()
         (tmp_path / "stacks/shop/uploads/a.png").write_text("a")
-        runs.extend(in_terminal(command, "n", cwd, env) for _run in range(1 + fails))
+        for _run in range(2):
+            runs.append(in_terminal(command, "n", cwd, env))
+            files = (cwd / import_question.FOLDER).glob("*")
+            kept.append([answer for file in files for answer in Answers(file).read().values()])
         return runs[0]
 
-    monkeypatch.setattr(stand_ins, "subprocess", SimpleNamespace(**vars(subprocess) | {"run": run}))
-    files = {"compose.yml": "services: {web: {image: 'web:2', volumes: ['./uploads:/uploads']}}"}
-    verdicts = [recordings.ROLLED_BACK] * fails
+    patched = SimpleNamespace(**vars(subprocess) | {"run": run_twice})
+    monkeypatch.setattr(stand_ins, "subprocess", patched)
+    web = "{image: 'web:${TAG:-1}', volumes: ['./uploads:/uploads']}"
+    files = {"compose.yml": f"services: {{web: {web}}}"}
+    verdicts = [recordings.ROLLED_BACK]
     done = recordings.release(tmp_path, *recordings.UPDATE, files=files, verdicts=verdicts)
-    assert done.code == 2 * fails, done.output
+    assert [one.returncode for one in runs] == [2, 0], runs[-1].stdout
     assert done.output.index("Import that data?") < done.output.index("Build the images")
-    assert sum(one.stdout.count("Import that data?") for one in runs) == 1
-    kept = (tmp_path / "stage" / import_question.FOLDER).iterdir()
-    assert [list(Answers(file).read().values()) for file in kept] == [["empty"]] * fails
+    assert [one.stdout.count("Import that data?") for one in runs] == [1, 0]
+    assert kept == [["empty"], []]
