@@ -11,6 +11,7 @@ import shlex
 import shutil
 import socket
 import subprocess
+import sys
 import threading
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace
@@ -28,6 +29,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import (
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import inside
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.route_targets import (
+    Route,
     routes_of,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
@@ -37,6 +39,7 @@ from tests.edge import loopback
 from tests.edge.loopback import HOST, running, wait_for, written
 
 SHIFT, APP, BEHIND = 6800, 22010, 22011
+CASES = Path(__file__).with_name("sites")
 COOKIE = "monsterstack-private-shop=made-up-key"
 URL = f"https://{HOST}/"
 FILE = {"services": {}, WITHHELD: {"web": [f"3000:{APP}/tcp"], "api": ["7000:7001/tcp"]}}
@@ -138,7 +141,10 @@ def script(text):
 SITES = {
     "a sound site": (script("fetch(`/v1/orders`)"), []),
     "a client calls a closed API": (
-        script('fetch("http://localhost:7000/v1/orders").then((r) => r.json())'),
+        {
+            "/": (200, (CASES / "closed-api/index.html").read_text()),
+            "/main.js": (200, (CASES / "closed-api/main.js").read_text()),
+        },
         [rf"main.js: .*localhost:7000.*{{host: {HOST}, path: /v1, service: api, port: 7001}}"],
     ),
     "a client calls its own laptop port": (
@@ -228,12 +234,15 @@ def test_a_linked_login_gets_its_hidden_fields_and_cookies_and_nothing_else(look
     assert "/delete/7" not in [request.path for request in requests]
 
 
-def test_the_doctor_submits_no_form_of_a_public_site(edge, monkeypatch):
-    public = replace(edge[1], routes=[replace(one, cookie="") for one in edge[1].routes])
-    monkeypatch.setattr(route_site.Site, "read", lambda _engine: public)
-    monkeypatch.setattr(browser.Browser, "start", None)
-    (result,) = site_check.observe_all(engine_with({}), edge[0], {"shop_web"})
-    assert not result.findings
+@pytest.mark.parametrize("is_private", [True, False])
+def test_the_doctor_asks_for_a_debug_page_and_submits_only_a_private_sites_form(
+    edge, monkeypatch, is_private
+):
+    monkeypatch.setattr(Route, "is_private", is_private)
+    with site_of(lambda _request: (200, FORM)) as requests:
+        site_check.observe_all(engine_with({}), edge[0], {"shop_web"})
+    assert any("__debugger__" in request.path for request in requests)
+    assert any(request.command == "POST" for request in requests) == is_private
 
 
 def test_the_number_of_files_is_bounded(look):
@@ -277,6 +286,11 @@ def serving(folder, port, command, variables):
             yield
         finally:
             server.terminate()
+
+
+def test_a_program_that_does_not_know_of_tls_refuses_its_form(look, tmp_path):
+    with serving(tmp_path, APP, [sys.executable, CASES / "login_refused.py", str(APP)], {}):
+        assert_found(look(), "^warning .*Origin with 403, and accepts it with http://")
 
 
 NGINX = """
@@ -362,6 +376,11 @@ def test_one_round_of_the_printed_corrections_makes_django_work(django, names, d
 def test_django_without_its_files_and_the_host_header_gets_both_findings(django):
     found = django({"SHOP_NAMES": "*"}, locations=f"location / {{ {PASS} }}", host="")
     assert_found(found, "style sheet /static/admin.*whitenoise", "accepts a request without one")
+
+
+def test_without_a_variable_the_debug_page_names_the_settings_for_production(django):
+    found = django({"SHOP_NAMES": HOST}, "DEBUG = True")
+    assert_found(found, "DJANGO_SETTINGS_MODULE=shop.settings.production", "CSRF_TRUSTED_ORIGINS")
 
 
 def test_a_debug_page_and_a_host_filter_are_found_behind_a_front_end(django, project):

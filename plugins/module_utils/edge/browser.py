@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import http.client
+import re
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -29,6 +30,7 @@ from .visit_findings import Reading, Stack
 VISIT_SECONDS = 60.0  # no request of a route's look begins later
 MOST_HOSTS, MOST_REFUSALS = 24, 2
 FAILURES = (NoPathError, EngineError, *BROKEN)
+_DJANGO_PROJECT = re.compile(rb"URLconf defined in <code>(\w{1,60})\.urls</code>")
 
 
 class Browser(Observer):
@@ -204,7 +206,9 @@ def _with_debug_page(
         return result
     # Vite's server is chosen by a command, and no variable turns it off.
     remedy = "" if kind is DebugPage.VITE else variables.debug_remedy()
-    if kind is DebugPage.DJANGO and not remedy:
-        setting = variables.command("DJANGO_SETTINGS_MODULE=PROJECT.settings.production")
-        remedy = f"If the project has settings for production, select them with: {setting}"
+    project = next(filter(None, (_DJANGO_PROJECT.search(one.body) for one in responses)), None)
+    if project and not remedy:
+        name = project[1].decode()
+        command = variables.command(f"DJANGO_SETTINGS_MODULE={name}.settings.production")
+        remedy = f"If you have {name}/settings/production.py, run: {command}"
     return replace(result, debug_page=kind, debug_remedy=remedy)

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from contextlib import closing
 
 from ..engine.client import Engine, stack_filter
+from ..model.api import Api
 from ..model.findings import Finding, error
 from ..model.route_targets import Route
 from ..records.stored import read_records
@@ -53,7 +54,7 @@ def _browse(
     engine: Engine, ca: str, site: Site, routes: Sequence[Route], wanted: set[str]
 ) -> list[RouteResult]:
     records = read_records(engine.get("/configs", filters=stack_filter(routes[0].stack)))
-    document = next((record["compose"] for record in records if record.get("compose")), {})
+    document: Api = next((record["compose"] for record in records if record.get("compose")), {})
     with closing(Browser(engine, ca, laptop_ports(document))) as browser:
         results = route_status.request(engine, browser, site, routes, wanted)
     return page_findings.with_whole_site(results, routes, is_first=False)

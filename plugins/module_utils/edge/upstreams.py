@@ -37,15 +37,15 @@ def _unready(engine: Engine, stack: str, proxy: str, snapshot: Snapshot) -> dict
         return {}
     own = newest_task(snapshot, services[proxy])
     log = "\n".join(read_log(engine, own["ID"], LOG_LINES).lines) if own else ""
-    found, named = {}, {}
+    found, logged = {}, set()
     for name, service in others.items():
         task = newest_task(snapshot, service)
         port = _logged_port(log, _addresses(stack, service, snapshot.tasks_of(service)))
         if why := _why(engine, task, port):
             found[name] = why
-            if port:
-                named[name] = why
-    return named or found
+        if port:
+            logged.add(name)
+    return {name: why for name, why in found.items() if name in logged or not logged}
 
 
 def newest_task(snapshot: Snapshot, service: Api) -> Api | None:

@@ -74,6 +74,7 @@ class Visit:
             shown.append(login.page)
             self._try_form(login)
         self._load_files(shown)
+        self._open(f"{url.rstrip('/')}/{route_marks.MISSING}")
         # Behind a proxy of the stack, another program may serve a section such as /api.
         for section in page_parts.sections(self.texts.values())[:MOST_SECTIONS]:
             self._open(urljoin(first.url, f"{section}/{route_marks.MISSING}"))
@@ -105,7 +106,7 @@ class Visit:
         for _hop in range(MOST_REDIRECTS):
             response = self._request(url, {"Accept": accepted})
             if not response or not response.location:
-                return response and Loaded(url, response)
+                return Loaded(url, response) if response else None
             try:
                 url = urljoin(url, response.location)
             except ValueError:
@@ -162,7 +163,7 @@ class Visit:
         if origin:
             headers |= {"Origin": origin, "Referer": origin + path_of(login.url)}
         response = self._request(form.action, headers, urlencode(form.fields).encode())
-        return response and Loaded(form.action, response, is_submission=True)
+        return Loaded(form.action, response, is_submission=True) if response else None
 
     def _load_files(self, pages: Sequence[Page]) -> None:
         self.texts |= {page.url: page.inline for page in pages}

@@ -75,8 +75,8 @@ class Variables:
         changes = {}
         for name, value in self.pairs:
             if mode := _MODE.fullmatch(value):
-                # The value `local` also names drivers for files, queues and caches.
-                if mode[1] or re.search(r"ENV|MODE|CONFIG|SETTINGS", name):
+                # Such a value may also be a domain, a user, or a driver for files.
+                if re.search(r"ENV|MODE|CONFIG|SETTINGS", name.upper()):
                     changes[name] = mode[1] + ("Production" if mode[2].istitle() else "production")
             elif "DEBUG" in name.upper() and value in _OFF:
                 changes[name] = _OFF[value]
