@@ -7,22 +7,23 @@ from __future__ import annotations
 import json
 import os
 import socket
+from collections.abc import Callable
 from dataclasses import asdict
+from functools import cache, partial
 from pathlib import Path
-from typing import Any
+from typing import Any, TextIO
 
 from ansible.errors import AnsibleError
 
 from ..module_utils.preflight.stacks import without_edge
 from ..module_utils.stackfile.definition import inventory_variable
 from ..plugin_utils.env import encrypted_files, local_edits, stack_vault
-from ..plugin_utils.env.changes import Change, Texts, Values
+from ..plugin_utils.env.changes import Ask, Change, Texts, UnreachedError, Values
 from ..plugin_utils.env.local_edits import Edits, describe
 from ..plugin_utils.env.request import SOCKET_VARIABLE, Operation, Request, Response
-from ..plugin_utils.env.stack_vault import StackVault
 from ..plugin_utils.output.advice import as_typed, env_options
 from ..plugin_utils.preflight.context import Context
-from ..plugin_utils.release.stack_reader import of_inventory, read_stack, stored_files
+from ..plugin_utils.release.stack_values import StackValues
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.runtime.vocabulary import COLLECTION
 from ..plugin_utils.scaffold import first_vault
@@ -30,6 +31,15 @@ from ..plugin_utils.stackfile import env_files, plain_stacks
 from ..plugin_utils.stackfile.selection import definition_text
 
 SPEC: dict[str, Any] = {}
+
+
+def _ask(stream: TextIO, may_ask: bool, question: str) -> bool:
+    if not may_ask:
+        return False
+    print(json.dumps(asdict(Response(question=question))), file=stream, flush=True)
+    if not (answer := stream.readline()):
+        raise ValueError("The question got no answer.")
+    return json.loads(answer) is True
 
 
 class ActionModule(ControllerAction):
@@ -41,9 +51,11 @@ class ActionModule(ControllerAction):
         descriptor = os.dup(int(os.environ[SOCKET_VARIABLE]))
         with socket.socket(fileno=descriptor) as ends, ends.makefile("rw") as stream:
             request = Request(**json.loads(stream.readline()))
+            may_ask = request.can_answer and not self._task.check_mode
+            self._ask: Ask = cache(partial(_ask, stream, may_ask))
             try:
                 self._open({**variables, "playbook_dir": str(COLLECTION / "playbooks")})
-                with stack_vault.locked(self._values.stored.root):
+                with stack_vault.locked(self._vault.stored.root):
                     response = self._respond(request)
             except OSError as problem:
                 named = problem.filename and f"{problem.filename}: {problem.strerror}."
@@ -66,34 +78,18 @@ class ActionModule(ControllerAction):
             part = "env" if plain_stacks.is_plain(folder) else "settings"
             variable = inventory_variable(name, part)
             raise ValueError(f"{name} has no env files of yours. Set {variable} in the inventory.")
-        names = {**context.values.raw, "stack": name, "__stack": name}
-        templar = self._templar.copy_with_new_env(available_variables=names)
-        given, wrong = of_inventory(templar, name, ("env", env_files.PART))
-        variable = inventory_variable(name, env_files.PART)
-        if wrong := wrong + env_files.check_variable(variable, given.get(env_files.PART, {})):
-            raise ValueError("\n".join(map(str, wrong)))
-        stored = stored_files(templar, stack)
-
-        def render(texts: Texts) -> plain_stacks.PlainStack:
-            changed = {**names, variable: {**stored.texts, **texts}}
-            own = templar.copy_with_new_env(available_variables=changed)
-            return read_stack(self._loader, own, stack, tag="0")
-
-        env = plain_stacks.given_values(given.get("env", {}), "")[0]
-        self._values = Values(name, stored, env, render)
-        files, inventory = list(self._values.files.values()), Path(variables["inventory_dir"])
-        self._vault = StackVault(inventory, name, files, stored, name != folder.name)
+        templar = self._templar.copy_with_new_env(available_variables=context.values.raw)
+        self._stack = StackValues(self._loader, templar, stack, Path(variables["inventory_dir"]))
+        self._vault = self._stack.vault
         self._definition = definition_text(folder)
 
     def _respond(self, request: Request) -> Response:
-        values, operation = self._values, Operation(request.operation)
+        values, operation = self._stack.values, Operation(request.operation)
         is_of_one = request.file or operation in (Operation.READ, Operation.REPLACE)
         key = values.named(request.file, Path(request.folder)) if is_of_one else ""
         if operation is Operation.LIST:
             local = self._vault.local_files()
-            findings = local_edits.findings(
-                local.edits(), local.problems, env_options(values.stack)
-            )
+            findings = local_edits.findings(local, local.edits(), env_options(values.stack))
             lines = list(values.listing(key, request.shows_values))
             return Response(lines=lines, warnings=list(map(str, findings)))
         if operation is Operation.READ:
@@ -101,16 +97,16 @@ class ActionModule(ControllerAction):
                 encrypted_files.encrypted({})  # fails now if the edit could not be stored
             return Response(file=key, text=values.text(key))
         if operation is Operation.SET:
-            return self._store(values.set(request.values, key))
+            return self._change(lambda own: own.set(request.values, key))
         if operation is Operation.UNSET:
-            return self._store(values.unset(request.names, key))
+            return self._change(lambda own: own.unset(request.names, key))
         if operation is Operation.IMPORT:
             return self._import(self._edits(request.names, key), is_named=bool(request.names))
         if operation is Operation.IGNORE:
             return self._ignore(self._edits(request.names, key))
         if request.before not in (None, values.text(key)):
             raise ValueError(f"{key} has changed since the editor opened it.")
-        return self._store(values.replace(key, request.text))
+        return self._change(lambda own: own.replace(key, request.text))
 
     def _edits(self, names: list[str], only: str) -> Edits:
         """Return the named differences of the files on the disk, or else the unanswered edits."""
@@ -127,8 +123,11 @@ class ActionModule(ControllerAction):
         return {key: changed for key, changed in edits.items() if changed}
 
     def _import(self, edits: Edits, is_named: bool) -> Response:
-        names = [name for names in edits.values() for name in names]
-        response = self._store(self._values.imported(self._vault.imported(edits), names))
+        texts = self._vault.imported(edits)
+        try:
+            response = self._change(lambda own: own.imported(texts))
+        except UnreachedError as problem:
+            raise ValueError(f"{problem}\n{local_edits.IGNORE_ADVICE}") from None
         if not (edits or is_named):
             response.lines.extend(
                 f"The disk has its own {describe(key, own)}. `env import` takes such a value only "
@@ -147,35 +146,54 @@ class ActionModule(ControllerAction):
             lines.append(f"Commit and push {vault.stored.key(vault.path)}.")
         return Response(lines=lines or ["No edit on the disk needs an answer."])
 
+    def _change(self, plan: Callable[[Values], Change]) -> Response:
+        with self._stack.planned(plan, self._ask) as change:
+            return self._store(change)
+
     def _store(self, change: Change) -> Response:
-        values, vault, stored = self._values, self._vault, self._values.stored
-        if not change.texts:
-            return Response(lines=[f"Nothing changes for {vault.stack}."], warnings=change.warnings)
+        values, vault, stored = self._stack.values, self._vault, self._vault.stored
+        if not (change.texts or self._stack.lines):
+            lines = [f"Nothing changes for {vault.stack}.", *change.lines]
+            return Response(lines=lines, warnings=change.warnings)
         warnings = change.warnings + [
             f"this clone had no {key}, so the vault's copy has no other values. If another clone "
             "has that file, run `monsterstack env import` there after a pull."
             for key in change.texts
             if not stored.is_file(values.files[key].path)
         ]
-        changed = [values.describe(key, text) for key, text in change.texts.items()]
+        verbs = ("Added", "Changed", "Removed")
         if self._task.check_mode:
-            lines = [f"Would change {what} of {vault.stack} in the vault." for what in changed]
-            return Response(lines=lines, warnings=warnings)
+            verbs = ("Would add", "Would change", "Would remove")
+        done = [
+            f"{phrase} of {vault.stack} in the vault."
+            for key, text in change.texts.items()
+            for phrase in values.difference(key, text).phrases(*verbs)
+        ]
+        if self._task.check_mode:
+            return Response(lines=done + change.lines, warnings=warnings)
+        release, lines = self._release_advice(change.texts), self._write(change.texts)
+        files = [stored.key(vault.path)] if change.texts else []
+        commit = f"Commit and push {', '.join(files + self._stack.further_files)}."
+        lines += [*self._stack.lines, *done, *change.lines, commit, release]
+        return Response(lines=lines, warnings=warnings)
+
+    def _write(self, changed: Texts) -> list[str]:
+        """Store new texts, and return lines about what the project has got for them."""
+        vault, stored = self._vault, self._vault.stored
+        if not changed:
+            return []
         # The first copy has all that a clone needs. The files on the disk are never an instance's.
         is_first = not (stored.texts or vault.is_instance)
         copies = env_files.exported(vault.files, stored, replaces=False) if is_first else {}
-        texts = copies | change.texts
-        release = self._release_advice(change.texts)
-        vault, lines = first_vault.prepared(vault, values.plain)
+        texts = {**copies, **changed}
+        vault, lines = first_vault.prepared(vault, self._stack.values.plain)
         vault.store(texts)
         if new := [key for key in texts if key not in stored.texts or key in stored.derived]:
             lines.append(f"{vault.stack} now has its own {', '.join(new)} in the vault.")
-        lines += [f"Changed {what} of {vault.stack} in the vault." for what in changed]
-        lines += [f"Commit and push {stored.key(vault.path)}.", release]
-        return Response(lines=lines, warnings=warnings)
+        return lines
 
     def _release_advice(self, texts: Texts) -> str:
-        values = self._values
+        values = self._stack.values
         command = f"ansible-playbook playbooks/rolling_update.yml -e stack={values.stack}"
         if not (
             values.needs_whole_release(texts) or values.changes_definition(texts, self._definition)

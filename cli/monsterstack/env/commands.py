@@ -48,7 +48,11 @@ def _exchange(params: Mapping[str, Any]) -> Exchange:
 
 
 def _request(operation: Operation, params: Mapping[str, Any], **more: Any) -> Request:
-    return Request(operation, params["file"] or "", os.getcwd(), **more)
+    return Request(operation, params["file"] or "", os.getcwd(), can_answer=_has_terminal(), **more)
+
+
+def _has_terminal() -> bool:
+    return bool(sys.stdin and sys.stdin.isatty())
 
 
 def _report(response: Response) -> None:
@@ -72,7 +76,7 @@ def _text(content: bytes) -> str:
 
 def _secret(name: str) -> str:
     """Read a value from a hidden prompt, or all of standard input."""
-    if sys.stdin and sys.stdin.isatty():
+    if _has_terminal():
         import termios
 
         text = click.prompt(f"{name} (hidden)", "", hide_input=True, show_default=False, err=True)
@@ -101,7 +105,7 @@ def _values(words: Sequence[str]) -> dict[str, str]:
 
 
 def list_values(**params: Any) -> None:
-    """Lists a stack's variables, with masked values."""
+    """Lists what a stack's services get, by source, with masked values."""
     request = _request(Operation.LIST, params, shows_values=params["show_values"])
     _report(_exchange(params).send(request))
 
@@ -109,7 +113,8 @@ def list_values(**params: Any) -> None:
 def set_values(**params: Any) -> None:
     """Sets variables for a stack's next release.
 
-    It changes the stack's own values in the vault, and never a file on the disk.
+    It changes the stack's own values in the vault, and never an env file on the disk. It fails if
+    another line would win for a service.
 
     Give a secret's NAME alone: its value then comes from a hidden prompt, or from standard input
     without the last newline. With --file and no NAME, the value replaces that file's content.
@@ -176,7 +181,7 @@ def edit_values(**params: Any) -> None:
                 _request(Operation.REPLACE, params, text=text, before=opened.text)
             )
             is_stored = not response.error
-            if is_stored or not (sys.stdin and sys.stdin.isatty()):
+            if is_stored or not _has_terminal():
                 _report(response)
             else:
                 click.echo(f"Error: {response.error}", err=True)

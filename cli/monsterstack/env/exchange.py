@@ -10,6 +10,7 @@ import subprocess
 import tempfile
 from dataclasses import asdict, dataclass
 from pathlib import Path
+from typing import TextIO
 
 import click
 
@@ -25,6 +26,17 @@ from ..collection import BUNDLED, Invocation
 from ..project import Project
 
 KILLED_WORKER = "A worker was found in a dead state"  # Ansible's own words
+
+
+def _talk(ours: socket.socket, stream: TextIO, request: Request) -> str:
+    """Send a request, put Ansible's questions to the user, and return the last line."""
+    sent: object = asdict(request)
+    while True:
+        ours.sendall(f"{json.dumps(sent)}\n".encode())
+        line = stream.readline()
+        if not (line and (question := Response(**json.loads(line)).question)):
+            return line
+        sent = click.confirm(question, err=True)
 
 
 @dataclass(frozen=True)
@@ -52,8 +64,7 @@ class Exchange:
                 )
             line = ""
             with contextlib.suppress(ConnectionError):  # Ansible has ended before the task
-                ours.sendall(f"{json.dumps(asdict(request))}\n".encode())
-                line = stream.readline()
+                line = _talk(ours, stream, request)
             process.wait()
             if not line:
                 output.seek(0)

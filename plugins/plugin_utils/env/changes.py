@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ...module_utils.lint.swarmkit import long_variables
@@ -22,35 +22,60 @@ from ..stackfile import env_files, env_text
 from ..stackfile.env_files import Stored
 from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
-from . import local_edits
+from . import listing, local_edits, reach, secret_marks
+from .local_edits import Difference
+from .reach import Wanted
+from .sources import Setting, Source, Sources
 
 Texts = Mapping[str, str]  # by the files' paths from the project's root
+Ask = Callable[[str], bool]  # puts a question, and returns whether the user has agreed
 _PROBE = "monsterstack-probe"
+
+
+class UnreachedError(ValueError):
+    """A change would miss a service. Without the `deletable` entries, if any, it would not."""
+
+    def __init__(self, message: str, deletable: Sequence[Setting]) -> None:
+        super().__init__(message)
+        self.deletable = deletable
 
 
 @dataclass
 class Change:
-    """The new texts of the files that change, and warnings for the user."""
+    """The new texts of the files that change, and warnings and other lines for the user."""
 
     texts: dict[str, str] = field(default_factory=dict)
     warnings: list[str] = field(default_factory=list)
+    lines: list[str] = field(default_factory=list)
 
 
 class Values:
     """A stack's files with values. Its methods raise OSError and ValueError.
 
     `given` is the inventory's NAME_env, and `render` reads the stack with other texts of files.
+    `routed` are the services with a route, and `places` has the file and line of a `given` name.
     """
 
     def __init__(
-        self, stack: str, stored: Stored, given: Texts, render: Callable[[Texts], PlainStack]
+        self,
+        stack: str,
+        stored: Stored,
+        given: Texts,
+        render: Callable[[Texts], PlainStack],
+        routed: Collection[str] = (),
+        places: Mapping[str, tuple[Path, int]] | None = None,
     ) -> None:
         self.stack, self.stored, self.given, self._render = stack, stored, given, render
-        self.plain = render({})
+        self._routed, self._given_places = routed, places or {}
+        self.plain = self._earlier = render({})
         self.files = {stored.key(file.path): file for file in self.plain.value_files}
         # While the stack has errors, it does not name all of its files.
         for key in stored.texts if self.plain.read.findings else ():
             self.files.setdefault(key, env_files.mounted_file(stored.root / key, stored))
+
+    def follow(self, earlier: Values) -> None:
+        """Judge changes against the stack as it was before an edit of the override file."""
+        self._earlier = earlier.plain
 
     def text(self, key: str) -> str:
         """Return the text that releases read; that of a missing file is empty."""
@@ -71,6 +96,7 @@ class Values:
 
     def listing(self, only: str, shows: bool) -> Iterator[str]:
         """Yield the lines of `env list`, for all files or `only` one."""
+        sources = self._sources({})
         for key in [only] if only else filter(self._exists, self.files):
             file, is_stored = self.files[key], key in self.stored.texts
             if not only and file.format is Format.TEXT and not is_stored:
@@ -82,64 +108,109 @@ class Values:
                 continue
             for entry in self._entries(key, text := self.text(key)):
                 value = text[slice(*entry.span)] if shows else entry.value and HIDDEN
-                yield entry.name if entry.value is None else f"{entry.name}={value}"
+                line = entry.name if entry.value is None else f"{entry.name}={value}"
+                yield line + listing.remark(sources, key, entry.name)
+        if not only:
+            yield from listing.written(sources, shows)
         if self.given and not only:
             yield f"# {inventory_variable(self.stack, 'env')} in the inventory; it overrides .env"
             for name, value in self.given.items():
-                yield f"{name}={value if shows else value and HIDDEN}"
+                yield f"{name}={listing.shown(value, shows)}"
 
     def set(self, values: Texts, only: str) -> Change:
-        change = Change()
+        change, wanted = Change(), []
         for name, value in values.items():
             keys = [only] if only else self._places(name)
-            if not any(self._reaches(name, key) for key in keys):
-                if name in self.given:
-                    raise ValueError(f"{self._overridden(name)} Change it or take it out there.")
-                change.warnings.append(
-                    f"no service gets {name} from {', '.join(keys)}. Pass it under `environment` "
-                    f"in the Compose file: {name}: ${{{name}}}"
-                )
             for key in keys:
                 text = change.texts.get(key, self.text(key))
                 change.texts[key] = self._assigned(key, text, name, value)
-        return self._checked(change, list(values))
+            wanted.append(self._wanted(name, keys, value))
+        self._checked(change, wanted)
+        had = {one.name for one in self._sources({}).settings}
+        for one in (one for one in wanted if one.name not in had):
+            if not any(self._reaches(one.name, key) for key in one.files):
+                change.warnings.append(
+                    f"no service gets {one.name} from {', '.join(one.files)}. Pass it under "
+                    f"`environment` in the Compose file: {one.name}: ${{{one.name}}}"
+                )
+        return change
 
     def unset(self, names: list[str], only: str) -> Change:
-        change = Change()
+        """With `only`, that file loses the variables, whatever else gives them to a service."""
+        change, wanted = Change(), []
+        had = {one.name for one in Sources(self._earlier, self.stored, self.given).settings}
         for name in names:
             keys = [key for key in self._defining(name) if only in ("", key)]
-            if not keys and name in self.given:
-                raise ValueError(f"{self._overridden(name)} Take it out there.")
-            change.warnings += [] if keys else [f"{name} is not set."]
+            is_unknown = not keys and (only or name not in had)
+            change.warnings += [f"{name} is not set."] if is_unknown else []
             for key in keys:
                 text = change.texts.get(key, self.text(key))
                 change.texts[key] = env_text.without(text, name, self.files[key].format)
-        return self._checked(change, names)
+            wanted.append(self._wanted(name, [only] if only else self._with_variables(), None))
+        return self._checked(change, wanted, must_reach=not only)
 
     def replace(self, key: str, text: str) -> Change:
         self._entries(key, text)
-        names: list[str] = []
-        with suppress(ValueError):  # the edit may correct the file
-            names = env_text.differing_names(self.text(key), text, self.files[key].format)
-        return self._checked(Change({key: text}), names)
+        return self.imported({key: text})
 
-    def imported(self, texts: Texts, names: list[str]) -> Change:
-        return self._checked(Change(dict(texts)), names)
+    def imported(self, texts: Texts) -> Change:
+        files: dict[tuple[str, str | None], list[str]] = {}
+        for key, text in texts.items():
+            values = {entry.name: entry.value for entry in self._entries(key, text)}
+            for name in self._changed_names(key, text):
+                files.setdefault((name, values.get(name)), []).append(key)
+        wanted = [self._wanted(name, keys, value) for (name, value), keys in files.items()]
+        return self._checked(Change(dict(texts)), wanted)
+
+    def keeping(self, deleted: Collection[Setting]) -> Texts | None:
+        """Return the texts with which the services keep their values without these entries of the
+        override file, or None if the env files cannot give them those."""
+        entries = {(one.service, one.part, one.name) for one in deleted}
+        settings = self._sources({}).settings
+        own = [one for one in settings if (one.service, one.part, one.name) in entries]
+        texts: dict[str, str] = {}
+        for setting in own:
+            values = {one.value for one in own if one.name == setting.name}
+            if values != {self.given.get(setting.name, setting.value)}:
+                return None
+            for key in self._defining(setting.name) or self._with_variables()[:1]:
+                text = texts.get(key, self.text(key))
+                texts[key] = self._assigned(key, text, setting.name, setting.value or "")
+        after = self._sources(texts)
+        for setting in own:
+            rest = after.of_service(setting.service, [setting])
+            below = [one for one in rest if (one.name, one.part) == (setting.name, setting.part)]
+            if not (below and below[0].source is Source.ENV_FILE and below[0].file in texts):
+                return None
+        return {key: text for key, text in texts.items() if text != self.text(key)}
 
     def needs_whole_release(self, texts: Texts) -> bool:
         """Return whether new texts change more than `values_only` releases, such as a build."""
-        before, after = self.plain.read, self._render(texts).read
+        plain = self._render(texts)
+        before, after = self._earlier.read, plain.read
         is_alike = without_values(before.document) == without_values(after.document)
-        return not is_alike or before.builds != after.builds
+        # Such a release removes only the variables that an env file has lost.
+        written = (
+            {(one.service, one.name) for one in sources.settings if one.source in kinds}
+            for sources, kinds in (
+                (Sources(self._earlier, self.stored, self.given), [Source.OVERRIDE_FILE]),
+                (self._sources(texts, plain), list(Source)),
+            )
+        )
+        return not is_alike or before.builds != after.builds or bool(set.difference(*written))
 
     def changes_definition(self, texts: Texts, definition: str) -> bool:
         """Return whether the text of definition.yml reads a variable that `texts` change."""
         read = set(re.findall(rf"\b{ENV}\W+(?:get\W+)?(\w+)", definition))
         return any(read.intersection(self._changed_names(key, text)) for key, text in texts.items())
 
-    def describe(self, key: str, text: str) -> str:
-        """Name the variables that a file's new text changes, as in `A, B in .env`, or the file."""
-        return local_edits.describe(key, self._changed_names(key, text))
+    def difference(self, key: str, text: str) -> Difference:
+        """Return what a file's new text adds, changes and removes."""
+        kind = self.files[key].format
+        with suppress(ValueError):  # the old text may be invalid
+            before = local_edits.digests(key, self.text(key).encode(), kind)
+            return Difference.of(key, before, local_edits.digests(key, text.encode(), kind))
+        return Difference(key, changed=[key])
 
     def _changed_names(self, key: str, text: str) -> list[str]:
         with suppress(ValueError):  # the old text may be invalid
@@ -197,24 +268,54 @@ class Values:
         except ValueError as problem:
             raise ValueError(f"{key}: {problem}.") from None
 
-    def _overridden(self, name: str) -> str:
-        variable = inventory_variable(self.stack, "env")
-        return f"{variable} in the inventory sets {name}, and overrides .env."
+    def _wanted(self, name: str, keys: Collection[str], value: str | None) -> Wanted:
+        old: list[str] = []
+        with suppress(ValueError):  # another file is invalid
+            old = [text for key, text in self._defining(name).items() if key in keys]
+        return Wanted(name, keys, value, old)
 
-    def _checked(self, change: Change, names: list[str]) -> Change:
-        """Drop the unchanged files, reject new errors, and add the warnings about `names`."""
+    def _sources(self, texts: Texts, plain: PlainStack | None = None) -> Sources:
+        stored = replace(self.stored, texts={**self.stored.texts, **texts})
+        return Sources(plain or (self._render(texts) if texts else self.plain), stored, self.given)
+
+    def _checked(self, change: Change, wanted: Sequence[Wanted], must_reach: bool = True) -> Change:
+        """Drop the unchanged files, reject new errors and a change that would miss a service."""
         change.texts = {key: text for key, text in change.texts.items() if text != self.text(key)}
-        if not _problems(self.plain) and (found := _problems(self._render(change.texts))):
+        after = self._sources(change.texts)
+        if not _problems(self._earlier) and (found := _problems(after.plain)):
             raise ValueError("\n".join(["A release would fail:", *found]))
-        for name in names:
-            change.warnings += [self._overridden(name)] if name in self.given else []
+        reached = [(one, reach.of(one, after, self._routed)) for one in wanted]
+        if must_reach and any(result.in_the_way for _one, result in reached):
+            raise self._unreached(reached)
+        for one, result in reached:
+            for setting in result.own + result.in_the_way:
+                place = self._place(setting)
+                who = setting.service or "The stack"
+                change.lines.append(f"{who} keeps its own {one.name}, from {place}.")
             with suppress(ValueError):  # another file is invalid
-                if others := list(self._repeating(name, change.texts)):
-                    text = f"the old value of {name} is still in {', '.join(others)}."
+                if others := list(self._repeating(one.name, change.texts, after)):
+                    text = f"the old value of {one.name} is still in {', '.join(others)}."
                     change.warnings.append(text)
         return change
 
-    def _repeating(self, name: str, texts: Texts) -> Iterator[str]:
+    def _place(self, setting: Setting) -> str:
+        if setting.source is Source.RELEASE:
+            return "definition.yml"
+        if setting.source is not Source.INVENTORY:
+            return setting.place
+        if found := self._given_places.get(setting.name):
+            return f"{self.stored.key(found[0])}:{found[1]}"
+        return inventory_variable(self.stack, "env")
+
+    def _unreached(self, reached: Sequence[tuple[Wanted, reach.Reach]]) -> UnreachedError:
+        lines = [f"Nothing was changed, because a service of {self.stack} would keep its value:"]
+        for wanted, result in reached:
+            lines += reach.explained(wanted, result, self._place)
+        deletable = [one for _wanted, result in reached for one in result.deletable]
+        is_enough = all(result.in_the_way == result.deletable for _wanted, result in reached)
+        return UnreachedError("\n".join(lines), deletable if is_enough else [])
+
+    def _repeating(self, name: str, texts: Texts, sources: Sources) -> Iterator[str]:
         """Yield the variables that keep a replaced value, such as a password in a URL."""
         old = {value for key, value in self._defining(name).items() if key in texts}
         after = [
@@ -228,6 +329,12 @@ class Values:
             repeats = any(len(one) >= SHORTEST_ALONE and one in (entry.value or "") for one in old)
             if repeats and not is_replaced:
                 yield f"{entry.name} ({key})"
+        long = [one for one in old if len(one) >= SHORTEST_ALONE]
+        for setting in sources.settings:
+            is_written = setting.source in (Source.OVERRIDE_FILE, Source.COMPOSE_FILE)
+            is_secret = secret_marks.names_secret(name) and not setting.uses
+            if is_written and is_secret and any(one in (setting.value or "") for one in long):
+                yield f"{setting.name} ({setting.place})"
 
 
 def _problems(plain: PlainStack) -> list[str]:

@@ -14,7 +14,7 @@ import json
 import os
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from ...module_utils.engine import private_files
@@ -28,6 +28,7 @@ from . import stand_ins
 from .stand_ins import Written
 
 RULE = "env-vault"
+IGNORE_ADVICE = "To keep an edit for this computer, use `monsterstack env ignore` with its name."
 # Ansible skips this folder of the inventory, and builds leave group_vars out.
 FOLDER = "group_vars/.env-baselines"
 
@@ -41,6 +42,41 @@ class Baseline:
 
     digests: dict[str, str]
     own: list[str]
+
+
+@dataclass(frozen=True)
+class Difference:
+    """The names that a file gains, has with another value, and loses."""
+
+    key: str
+    added: list[str] = field(default_factory=list)
+    changed: list[str] = field(default_factory=list)
+    removed: list[str] = field(default_factory=list)
+
+    @classmethod
+    def of(
+        cls, key: str, before: Digests, after: Digests, only: Collection[str] | None = None
+    ) -> Difference:
+        names = [name for name in differing(before, after) if only is None or name in only]
+        return cls(
+            key,
+            [name for name in names if name not in before],
+            [name for name in names if name in before and name in after],
+            [name for name in names if name not in after],
+        )
+
+    def phrases(self, adds: str, changes: str, removes: str) -> list[str]:
+        """Return a phrase for each kind with its verb, such as `Removed A, B from .env`."""
+        kinds = [(adds, self.added, "to"), (changes, self.changed, "in")]
+        kinds.append((removes, self.removed, "from"))
+        return [
+            f"{verb} {describe(self.key, names, preposition)}"
+            for verb, names, preposition in kinds
+            if names
+        ] or [f"{changes} {self.key}"]
+
+    def __str__(self) -> str:
+        return "; ".join(self.phrases("adds", "changes", "removes"))
 
 
 def digests(key: str, content: bytes, kind: Format) -> dict[str, str]:
@@ -146,6 +182,10 @@ class LocalFiles:
         names = {key: differing(one.disk, one.production) for key, one in self._compared.items()}
         return {key: names[key] for key in names if names[key]}
 
+    def difference(self, key: str, names: Collection[str]) -> Difference:
+        """Return what an import of these names would do."""
+        return Difference.of(key, self._compared[key].production, self._compared[key].disk, names)
+
     def stand_ins(self, key: str) -> list[str]:
         """Return the live secrets for which a file has a placeholder, or its example's value."""
         return self._compared[key].stand_ins
@@ -215,20 +255,23 @@ class LocalFiles:
         return {key: Baseline(**fields) for key, fields in content.items()}
 
 
-def describe(key: str, names: Collection[str]) -> str:
+def describe(key: str, names: Collection[str], preposition: str = "in") -> str:
     """Name a file's values, as in `A, B in .env`, or the file that is one value."""
-    return key if key in names or not names else f"{', '.join(names)} in {key}"
+    return key if key in names or not names else f"{', '.join(names)} {preposition} {key}"
 
 
-def findings(edits: Edits, problems: Iterable[str], options: str) -> list[Finding]:
+def findings(local: LocalFiles, edits: Edits, options: str) -> list[Finding]:
     """Return the errors of a release. `options` select the stack in a command."""
     remedy = (
         f"To give it to production, run `monsterstack env import {options}`. To keep it for this "
         f"computer, run `monsterstack env ignore {options}`."
     )
-    text = "the disk has a change that production's copy in the vault lacks"
-    errors = [error(describe(key, names), text, remedy, RULE) for key, names in edits.items()]
-    for problem in problems:
+    text = "the disk has an edit that production's copy in the vault lacks: it {}"
+    errors = [
+        error(key, text.format(local.difference(key, names)), remedy, RULE)
+        for key, names in edits.items()
+    ]
+    for problem in local.problems:
         unread = f"they cannot be compared with production's: {problem.rstrip('.')}"
         errors.append(error("the values on the disk", unread, "Correct that file.", RULE))
     return errors

@@ -27,7 +27,7 @@ class Operation(StrEnum):
 @dataclass(frozen=True)
 class Request:
     """`file` is as the user typed it in `folder`. REPLACE writes `text`, if the file still has the
-    text `before` or that is None."""
+    text `before` or that is None. With `can_answer`, a terminal takes questions."""
 
     operation: Operation
     file: str = ""
@@ -37,13 +37,18 @@ class Request:
     text: str = field(default="", repr=False)
     before: str | None = field(default=None, repr=False)
     shows_values: bool = False
+    can_answer: bool = False
 
 
 @dataclass(frozen=True)
 class Response:
-    """`lines` are for standard output. `file` and `text` are the result of READ."""
+    """`lines` are for standard output. `file` and `text` are the result of READ.
+
+    After a `question`, the command sends true or false on a line, and gets another response.
+    """
 
     error: str = ""
+    question: str = ""
     lines: list[str] = field(default_factory=list, repr=False)
     warnings: list[str] = field(default_factory=list)
     file: str = ""

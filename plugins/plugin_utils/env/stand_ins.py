@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping
 
 from ...module_utils.model.redaction import URL_PASSWORD
-from ...module_utils.model.secret_names import SECRET_NAME
+from ...module_utils.model.secret_names import last_word
 from ..stackfile.env_examples import PLACEHOLDER
 from . import secret_marks
 
@@ -40,5 +40,5 @@ def _parts(value: str | bytes | None) -> set[str]:
 def _is_secret(name: str, value: str | bytes | None) -> bool:
     if not isinstance(value, str) or not value:
         return bool(value)
-    is_named = SECRET_NAME.search(name) and not _SWITCH.fullmatch(value)
+    is_named = last_word(name) and not _SWITCH.fullmatch(value)
     return bool(is_named or secret_marks.of_value(name, value).secrets)

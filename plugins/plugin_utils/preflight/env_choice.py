@@ -6,24 +6,28 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 from ansible.errors import AnsibleOptionsError
+from ansible.parsing.dataloader import DataLoader
 from ansible.utils.display import Display
 
 from ...module_utils.model.findings import Finding
 from ...module_utils.model.run import flag
 from ..env import local_edits, stack_vault
+from ..env.changes import UnreachedError
 from ..env.local_edits import RULE, Edits
 from ..env.stack_vault import StackVault
 from ..output import printing, questions
 from ..output.advice import env_options
 from ..release.stack_inputs import as_data
 from ..release.stack_reader import stored_files
+from ..release.stack_values import StackValues
 from .context import Context, Stacks
 from .skip_checks import is_return, skip_checks
 
-QUESTION = "{} has changed on the disk. Does production get that change? [yes/no]"
+QUESTION = "An edit on the disk {}. Does production get that edit? [yes/no]"
 KEPT = "The disk has its own {}, and {} keeps its values."
 ANSWERS = {"y": True, "yes": True, "n": False, "no": False}
 # These operations release the working tree; site.yml has no name.
@@ -50,11 +54,11 @@ def settled(display: Display, context: Context) -> tuple[Stacks, list[Finding]]:
                 with suppress(OSError):  # a read-only clone keeps its earlier baseline
                     local.remember(edits)
             if edits and not (lints or is_dry):
-                unanswered = _ask(display, vault, edits)
+                unanswered = _ask(display, context, vault, edits)
                 has_changed, edits = has_changed or unanswered != edits, unanswered
         except (OSError, ValueError) as problem:
             raise AnsibleOptionsError(f"the values of {vault.stack}: {problem}") from None
-        findings = local_edits.findings(edits, local.problems, env_options(vault.stack))
+        findings = local_edits.findings(local, edits, env_options(vault.stack))
         if lints:
             stacks[vault.stack]["remarks"] += as_data(findings, "level", "rule")
         else:
@@ -85,11 +89,13 @@ def _vaults(context: Context, stacks: Stacks) -> Iterator[StackVault]:
             yield StackVault(Path(inventory), name, own.read(inputs).value_files, stored)
 
 
-def _ask(display: Display, vault: StackVault, edits: Edits) -> dict[str, list[str]]:
+def _ask(
+    display: Display, context: Context, vault: StackVault, edits: Edits
+) -> dict[str, list[str]]:
     """Ask about each file, store the answers, and return the edits without one."""
     imported, ignored, unanswered = {}, {}, {}
     for key, names in edits.items():
-        question = QUESTION.format(local_edits.describe(key, names))
+        question = QUESTION.format(vault.local_files().difference(key, names))
         answer = questions.choose(display, question, ANSWERS)
         if answer is None:
             unanswered[key] = names
@@ -97,10 +103,25 @@ def _ask(display: Display, vault: StackVault, edits: Edits) -> dict[str, list[st
             imported[key] = names
         else:
             ignored[key] = names
-    if imported or ignored:
-        with stack_vault.locked(vault.stored.root):
-            stored = vault.store(vault.imported(imported), ignored)
-        stack_vault.note_for_this_run(vault.stack, stored)
-        if stored != vault.stored:
-            printing.say(display, f"Commit and push {stored.key(vault.path)}.")
+    if not (imported or ignored):
+        return unanswered
+    texts = vault.imported(imported)
+    stack = context.locate(vault.stack)
+    own = StackValues(DataLoader(), context.values.templar, stack, vault.inventory)
+    ask = partial(questions.is_confirmed, display)
+    try:
+        with (
+            stack_vault.locked(vault.stored.root),
+            own.planned(lambda values: values.imported(texts), ask) as change,
+        ):
+            stored = vault.store(texts, ignored)
+    except UnreachedError as problem:
+        raise ValueError(f"{problem}\n{local_edits.IGNORE_ADVICE}") from None
+    for changed, content in {**own.further_vaults, vault.stack: stored}.items():
+        stack_vault.note_for_this_run(changed, content)
+    files = [stored.key(vault.path)] if stored != vault.stored else []
+    files += own.further_files
+    commit = [f"Commit and push {', '.join(files)}."] if files else []
+    for line in (*own.lines, *change.lines, *commit):
+        printing.say(display, line)
     return unanswered

@@ -37,20 +37,34 @@ def check_inventory(
         return []
     variable = inventory_variable(stack, part)
     findings = []
+    for file, name, node in _in_inventory(loader, variables, stack, part):
+        where, value = f"{file}:{node.line}: {variable}.{name}", _changed(node)
+        # The type too: False equals 0. Another value is one that something else overrides.
+        if value is not None and repr(value) == repr(given.get(name)):
+            findings.append(_secret(where) if part == "secrets" else _finding(where))
+        elif isinstance(given.get(name), bool) and _is_capitalised_boolean(node):
+            findings.append(_lower_case(where, node.value))
+    return findings
+
+
+def places(
+    loader: DataLoader, variables: Mapping[str, Any], stack: str, part: str
+) -> dict[str, tuple[Path, int]]:
+    """Return the inventory's file and line for each name under a stack's `part`, such as `env`."""
+    found = _in_inventory(loader, variables, stack, part)
+    return {name: (file, node.line) for file, name, node in found}
+
+
+def _in_inventory(
+    loader: DataLoader, variables: Mapping[str, Any], stack: str, part: str
+) -> Iterator[tuple[Path, str, Node]]:
+    variable = inventory_variable(stack, part)
     for file in _inventory_files(variables):
         with contextlib.suppress(AnsibleError, OSError, yaml_parser.YamlError):
             text = loader.get_text_file_contents(str(file))
-            if variable not in text and LIST not in text:
-                continue
-            root = yaml_parser.parse(str(text))
-            for name, node in _entries(root, variable, stack, part):
-                where, value = f"{file}:{node.line}: {variable}.{name}", _changed(node)
-                # The type too: False equals 0. Another value is one that something else overrides.
-                if value is not None and repr(value) == repr(given.get(name)):
-                    findings.append(_secret(where) if part == "secrets" else _finding(where))
-                elif isinstance(given.get(name), bool) and _is_capitalised_boolean(node):
-                    findings.append(_lower_case(where, node.value))
-    return findings
+            if variable in text or LIST in text:
+                for name, node in _entries(yaml_parser.parse(str(text)), variable, stack, part):
+                    yield file, name, node
 
 
 def check_definition(file: str, root: Node | None) -> list[Finding]:

@@ -48,7 +48,7 @@ class PlainStack:
     variables: the stack files, what they include, and .env. `included_values` are the texts of the
     included files' own .env. `env_files` start with .env, which need not exist. `mounted` are the
     other files that services get one by one, and `sources` all files that were read as YAML or
-    for `include`.
+    for `include`. `project` has the files as they are written, and `values` fill them in.
     """
 
     read: conversion.StackFile
@@ -60,6 +60,8 @@ class PlainStack:
     env_files: list[EnvFile] = field(default_factory=list)
     mounted: list[EnvFile] = field(default_factory=list)
     sources: list[Path] = field(default_factory=list)
+    project: includes.Project = field(default_factory=includes.Project, repr=False)
+    values: Mapping[str, str] = field(default_factory=dict, repr=False)
     # The result of supplied.trace, on demand.
     trace: Callable[[], tuple[supplied.Variables, supplied.Supplied]] | None = None
 
@@ -255,7 +257,7 @@ def _read_files(
 
     project = includes.load(paths, values, source, interpolation)
     result.texts = [*project.texts.values(), variables.text]
-    result.included_values = project.dotenvs
+    result.included_values, result.project, result.values = project.dotenvs, project, values
     _note_unread(result, folder, project, chosen=bool(definition.files))
     result.read.findings += project.findings
     variables.judge(project.texts, result.read)

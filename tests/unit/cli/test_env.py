@@ -151,14 +151,53 @@ def test_a_new_clone_with_the_examples_values_changes_nothing_in_production(tmp_
 def test_a_terminal_asks_once_whether_production_gets_an_edit(tmp_path, answer, released):
     initialised(tmp_path, DOTENV)
     (tmp_path / ".env").write_text(DOTENV.replace(OLD, "rotated"))
-    inherited = {k: v for k, v in os.environ.items() if not k.startswith("ANSIBLE_")}
-    with in_terminal(["apply"], cwd=tmp_path, env=inherited | CLONE) as terminal:
+    with terminal_in(tmp_path, "apply") as terminal:
         terminal.expect(r"(?s)API_KEY.*yes/no")
         time.sleep(1)  # Ansible discards what is typed before it reads
         terminal.type(f"{answer}\r")
         terminal.wait()  # the server does not exist
     assert "[env-vault]" not in terminal.text
     assert rendered(tmp_path, "blog")["environment"]["API_KEY"] == released
+
+
+SERVER = "stacks/blog/compose.server.yml"
+
+
+def terminal_in(folder, *words):
+    inherited = {k: v for k, v in os.environ.items() if not k.startswith("ANSIBLE_")}
+    return in_terminal(words, cwd=folder, env=inherited | CLONE)
+
+
+@pytest.mark.extended
+def test_a_line_of_the_override_file_is_named_and_deleted_with_consent(tmp_path):
+    initialised(tmp_path, "SITE_URL=http://localhost:8000\n", ports=["8000:80"])
+    run(tmp_path, "add-staging", "try.test")
+    before = [(tmp_path / name).read_bytes() for name in (SERVER, VAULT)]
+    words = ("env", "set", "-s", "blog", "SITE_URL=https://www.blog.test")
+    done = attempt(tmp_path, *words)
+    line = int(re.findall(rf"{SERVER}:(\d+) sets SITE_URL for web", done.stdout)[0])
+    assert (done.returncode, b"SITE_URL:" in before[0].splitlines()[line - 1]) == (1, True)
+    assert [(tmp_path / name).read_bytes() for name in (SERVER, VAULT)] == before
+    with terminal_in(tmp_path, *words) as terminal:
+        terminal.expect(r"vault of blog-staging.*y/N")
+        terminal.type("y\r")
+        assert terminal.wait() == 0, terminal.text
+    assert rendered(tmp_path, "blog")["environment"]["SITE_URL"] == "https://www.blog.test"
+    assert rendered(tmp_path, "blog-staging")["environment"]["SITE_URL"] == "https://try.test"
+
+
+@pytest.mark.extended
+def test_a_release_asks_about_each_kind_of_edit_and_about_the_line_in_its_way(tmp_path):
+    initialised(tmp_path, "TITLE=Blog\nDEBUG=true\nOLD=1\n")
+    (tmp_path / ".env").write_text("TITLE=Blog\nDEBUG=off\nNEW=1\n")
+    with terminal_in(tmp_path, "apply") as terminal:
+        for question in (r"adds NEW.*changes DEBUG.*removes OLD.*yes/no", r"Delete .*y/N"):
+            terminal.expect(f"(?s){question}")
+            time.sleep(1)  # Ansible discards what is typed before it reads
+            terminal.type("yes\r")
+        terminal.expect("Commit and push")
+    expected = {"TITLE": "Blog", "DEBUG": "off", "NEW": "1"}
+    assert rendered(tmp_path, "blog")["environment"] == expected
 
 
 @pytest.mark.extended
