@@ -300,7 +300,7 @@ RULES: dict[str, Rule] = {
     ),
     "secret-public": _guard(
         "in a first release, a public service's signing key or administrator's password that is "
-        "empty, an example's or a placeholder"
+        "empty, an example's or a placeholder, or an empty password that stops a database"
     ),
     "env-lost": _barrier("an unset variable that has a value in the running stack"),
     "env-vault": _guard("an edit of an env file on the disk that production may need"),
