@@ -97,7 +97,7 @@ class ActionModule(ControllerAction):
                 encrypted_files.encrypted({})  # fails now if the edit could not be stored
             return Response(file=key, text=values.text(key))
         if operation is Operation.SET:
-            return self._change(lambda own: own.set(request.values, key))
+            return self._change(lambda own: own.set(request.values, key, self._ask))
         if operation is Operation.UNSET:
             return self._change(lambda own: own.unset(request.names, key))
         if operation is Operation.IMPORT:

@@ -31,7 +31,8 @@ if TYPE_CHECKING:
 
 NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]*")
 # A mistyped argument may be a secret, so no message repeats one.
-USAGE = "Write NAME=VALUE, or one NAME alone to give its value at a prompt or on standard input."
+USAGE = "Write NAME=VALUE, or a NAME alone for a prompt. Standard input takes one NAME's value."
+SEVERAL = "Enter alone skips a name. A new password also goes into the URLs that have the old one."
 MOST_BYTES = 2**20
 
 
@@ -74,8 +75,8 @@ def _text(content: bytes) -> str:
     return text
 
 
-def _secret(name: str) -> str:
-    """Read a value from a hidden prompt, or all of standard input."""
+def _secret(name: str, may_skip: bool = False) -> str:
+    """Read a value from a hidden prompt, or all of standard input. A skipped one is empty."""
     if _has_terminal():
         import termios
 
@@ -85,7 +86,7 @@ def _secret(name: str) -> str:
             raise click.UsageError("The prompt takes one line. Pass this value with < FILE.")
     else:
         text = _text(sys.stdin.buffer.read(MOST_BYTES + 1)) if sys.stdin else ""
-    if not text.strip("\r\n"):
+    if not (may_skip or text.strip("\r\n")):
         raise click.UsageError("No value was given. For an empty one, write NAME=.")
     return str(text)
 
@@ -94,14 +95,18 @@ def _values(words: Sequence[str]) -> dict[str, str]:
     pairs = [word.partition("=") for word in words]
     names = [name for name, _equals, _value in pairs]
     alone = [name for name, equals, _value in pairs if not equals]
-    if not names or len(alone) > 1 or not all(map(NAME.fullmatch, names)):
+    are_several = len(alone) > 1
+    if not names or (are_several and not _has_terminal()) or not all(map(NAME.fullmatch, names)):
         raise click.UsageError(USAGE)
     if len(set(names)) < len(names):
         raise click.UsageError("Give each name once.")
-    return {
-        name: _text(os.fsencode(value)) if equals else re.sub(r"\r?\n\Z", "", _secret(name))
-        for name, equals, value in pairs
-    }
+    values = {name: _text(os.fsencode(value)) for name, equals, value in pairs if equals}
+    if are_several:
+        click.echo(SEVERAL, err=True)
+    for name in alone:
+        if value := re.sub(r"\r?\n\Z", "", _secret(name, may_skip=are_several)):
+            values[name] = value
+    return values
 
 
 def list_values(**params: Any) -> None:
@@ -117,7 +122,8 @@ def set_values(**params: Any) -> None:
     another line would win for a service.
 
     Give a secret's NAME alone: its value then comes from a hidden prompt, or from standard input
-    without the last newline. With --file and no NAME, the value replaces that file's content.
+    without the last newline. A terminal asks for several in turn. With --file and no NAME, the
+    value replaces that file's content.
     """
     exchange = _exchange(params)
     if params["file"] and not params["words"]:

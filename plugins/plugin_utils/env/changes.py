@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ...module_utils.lint.swarmkit import long_variables
-from ...module_utils.model.redaction import HIDDEN, SHORTEST_ALONE
+from ...module_utils.model.redaction import HIDDEN, SHORTEST_ALONE, URL_PASSWORD
 from ...module_utils.release.values_only import without_values
 from ...module_utils.stackfile.definition import inventory_variable
 from ...module_utils.stackfile.definition_data import ENV
@@ -25,6 +25,7 @@ from ..stackfile.plain_stacks import PlainStack
 from . import listing, local_edits, reach, secret_marks
 from .local_edits import Difference
 from .reach import Wanted
+from .repeats import Repeats
 from .sources import Setting, Source, Sources
 
 Texts = Mapping[str, str]  # by the files' paths from the project's root
@@ -117,14 +118,23 @@ class Values:
             for name, value in self.given.items():
                 yield f"{name}={listing.shown(value, shows)}"
 
-    def set(self, values: Texts, only: str) -> Change:
+    def set(self, values: Texts, only: str, ask: Ask = lambda _question: False) -> Change:
+        """A changed password also changes in the values that repeat it."""
         change, wanted = Change(), []
-        for name, value in values.items():
-            keys = [only] if only else self._places(name)
+        repeats = Repeats(self._all_values(only), values, self._sources({}), ask)
+        for name, value in {**values, **repeats.equal_secrets()}.items():
+            keys = [only] if only and name in values else self._places(name)
             for key in keys:
                 text = change.texts.get(key, self.text(key))
                 change.texts[key] = self._assigned(key, text, name, value)
             wanted.append(self._wanted(name, keys, value))
+        for key in self._with_variables():
+            with suppress(ValueError):  # another file is invalid
+                text = change.texts.get(key, self.text(key))
+                for entry in reversed(self._entries(key, text)):
+                    written = repeats.rewritten(entry.name, text[slice(*entry.span)])
+                    text = text[: entry.span[0]] + written + text[entry.span[1] :]
+                change.texts[key] = text
         self._checked(change, wanted)
         had = {one.name for one in self._sources({}).settings}
         for one in (one for one in wanted if one.name not in had):
@@ -229,6 +239,15 @@ class Values:
         except ValueError as problem:
             raise ValueError(f"{key}: {problem}. Correct it with `env edit`.") from None
 
+    def _all_values(self, first: str) -> dict[str, str]:
+        """Return the variables of all valid files. Those of the file `first` win."""
+        values: dict[str, str] = {}
+        for key in sorted(self._with_variables(), key=lambda key: key == first):
+            with suppress(ValueError):
+                entries = self._entries(key, self.text(key))
+                values |= {one.name: one.value for one in entries if one.value is not None}
+        return values
+
     def _defining(self, name: str) -> dict[str, str]:
         """Return a variable's value in each file that gives it one."""
         return {
@@ -326,15 +345,19 @@ class Values:
         old -= {entry.value for key, entry in after if entry.name == name and key in texts}
         for key, entry in after:
             is_replaced = entry.name == name and key in texts
-            repeats = any(len(one) >= SHORTEST_ALONE and one in (entry.value or "") for one in old)
-            if repeats and not is_replaced:
+            if _repeats(entry.value or "", old) and not is_replaced:
                 yield f"{entry.name} ({key})"
-        long = [one for one in old if len(one) >= SHORTEST_ALONE]
         for setting in sources.settings:
             is_written = setting.source in (Source.OVERRIDE_FILE, Source.COMPOSE_FILE)
             is_secret = secret_marks.names_secret(name) and not setting.uses
-            if is_written and is_secret and any(one in (setting.value or "") for one in long):
+            if is_written and is_secret and _repeats(setting.value or "", old):
                 yield f"{setting.name} ({setting.place})"
+
+
+def _repeats(value: str, old: Collection[str]) -> bool:
+    """Return whether a value has an old one. A short one counts only as a URL's password."""
+    passwords = URL_PASSWORD.findall(value)
+    return any(one in passwords or (len(one) >= SHORTEST_ALONE and one in value) for one in old)
 
 
 def _problems(plain: PlainStack) -> list[str]:

@@ -56,7 +56,7 @@ def _meaning(text: str, deleted: Collection[Setting]) -> object:
     for service, given in as_mapping(as_mapping(document).get("services")).items():
         body = {**as_mapping(given)}
         gone = {(one.part, one.name) for one in deleted if one.service == service}
-        if isinstance(body.get("environment"), str):  # a value was below its name
+        if isinstance(body.get("environment"), str):  # the rest of a deleted value
             raise yaml_parser.YamlError("`environment` has no entries")
         entries = pairs(body.pop("environment", None)).items()
         body["environment"] = {k: v for k, v in entries if (ENVIRONMENT, k) not in gone}

@@ -187,6 +187,20 @@ def test_a_line_of_the_override_file_is_named_and_deleted_with_consent(tmp_path)
 
 
 @pytest.mark.extended
+def test_a_terminal_asks_for_several_values_in_turn_and_shows_none(tmp_path):
+    project(tmp_path)
+    (tmp_path / ".env").write_text("DB_PASSWORD=old\nDB_URL=pg://a:old@db/a\nAPI_KEY=1\n")
+    typed = {"DB_PASSWORD": "s3cr@t/1", "DB_URL": "", "API_KEY": "s3cret-2"}
+    with terminal_in(tmp_path, "env", "set", *typed) as terminal:
+        for name, value in typed.items():
+            terminal.expect(rf"{name} \(hidden\)")
+            terminal.type(f"{value}\r")
+        assert (terminal.wait(), "s3cr" in terminal.text) == (0, False), terminal.text
+    expected = {**typed, "DB_URL": "pg://a:s3cr%40t%2F1@db/a"}
+    assert rendered(tmp_path, "blog")["environment"] == expected
+
+
+@pytest.mark.extended
 def test_a_release_asks_about_each_kind_of_edit_and_about_the_line_in_its_way(tmp_path):
     initialised(tmp_path, "TITLE=Blog\nDEBUG=true\nOLD=1\n")
     (tmp_path / ".env").write_text("TITLE=Blog\nDEBUG=off\nNEW=1\n")

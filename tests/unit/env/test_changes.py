@@ -69,7 +69,7 @@ def test_a_value_without_effect_is_reported(values):
 
 
 def test_a_copy_of_the_old_secret_is_named_without_the_value(values):
-    (warning,) = values.set({"KEY": "new"}, "").warnings
+    (warning,) = values.replace(".env", "KEY=new\nUNUSED=1\n").warnings
     assert "URL" in warning
     assert SECRET not in warning
 

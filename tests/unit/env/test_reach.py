@@ -188,7 +188,7 @@ DELETED = {
         "services:\n  web:\n    environment:\n      A: a\n        b\n",
         "services: {}\n",
     ),
-    "a value below its name": ("services:\n  web:\n    environment:\n      A:\n        b\n", None),
+    "a value with a gap": ("services:\n  web:\n    environment:\n      A: a\n\n        b\n", None),
     "a tag above it": (f"{TAGGED}      A: a\n", TAGGED),
 }
 
