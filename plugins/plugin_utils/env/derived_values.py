@@ -16,17 +16,18 @@ from dataclasses import dataclass, field
 from enum import Enum
 from functools import partial
 
+from ...module_utils.model.secret_names import ISSUED
 from . import secret_marks
+from .project_code import NO_CODE, ProjectCode
 
 _SECRET = re.compile(r"PASS|PWD|SECRET|KEY|TOKEN|SALT|PEPPER|DSN|WEBHOOK|CREDENTIAL|PRIVATE|AUTH$")
-# The application chooses these secrets itself, unless another party has _ISSUED them.
+# The application chooses these secrets itself, unless another party has ISSUED them.
 _OWN = re.compile(
     r"(?:PASS(?:WORD|WD)?|PWD|SALT|PEPPER"
     r"|(?:^|_)(?:APP|AUTH|ENCRYPTION|JWT|LOGGED_IN|NONCE|SIGNING)_KEY"
     r"|(?:^|DJANGO_|FLASK_|APP_)SECRET_KEY(?:_BASE)?"
     r"|(?:^|APP_|AUTH_|COOKIE_|JWT_|SESSION_)SECRET(?:_KEY)?)$"
 )
-_ISSUED = re.compile(r"SMTP|MAIL|CLIENT|AWS|S3|LDAP|OAUTH|OIDC|API|STRIPE|CAPTCHA|WEBHOOK|PROXY")
 _ADDRESS = re.compile(
     r"(?:^|_|PG)(?:HOSTS?|HOSTNAME|SERVERS?|ADDR(?:ESS)?|ENDPOINT|BROKERS?|BUCKET)(?:_NAME)?$"
 )
@@ -65,6 +66,7 @@ class Deriver:
     services: Collection[str]
     compose: str = ""
     shared: Collection[str] = ()
+    code: ProjectCode = NO_CODE
     key: str = field(default_factory=lambda: secrets.token_hex(32), repr=False)
     origins: dict[str, Origin] = field(default_factory=dict)
     # Production's secrets and their replacements. Secrets that were equal stay equal.
@@ -109,7 +111,7 @@ class Deriver:
         for host in self.hosts:
             value = re.sub(rf"(?i)(?<![\w.-]){re.escape(host)}(?![\w.-])", self.domain, value)
         own = {*_LOCAL, *self.services, self.domain}
-        marks = secret_marks.of_value(name, value)
+        marks = secret_marks.of_value(name, value, code=self.code)
         if secret_marks.outside(marks.addresses, own):
             return ""
         is_setting = _CLIENTS.search(key) or _IMAGE.search(key) or _PLAIN.fullmatch(value)
@@ -144,4 +146,4 @@ class Deriver:
 
 
 def _is_own(name: str) -> bool:
-    return bool(_OWN.search(name.upper()) and not _ISSUED.search(name.upper()))
+    return bool(_OWN.search(name.upper()) and not ISSUED.search(name.upper()))

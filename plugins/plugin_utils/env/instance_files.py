@@ -17,6 +17,7 @@ from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
 from . import local_edits
 from .derived_values import UNSET, Deriver, Origin
+from .project_code import ProjectCode
 
 
 @dataclass(frozen=True)
@@ -33,7 +34,8 @@ class Production:
         compose = "\n".join(self.plain.texts[:-1])  # the last text is that of .env
         services = list(self.plain.read.document.get("services", ()))
         shared = shared_names(instance.shared, self.plain, self.stored)
-        return Deriver(instance.name, domain, hosts, services, compose, shared)
+        code = ProjectCode.of(self.plain, self.stored)
+        return Deriver(instance.name, domain, hosts, services, compose, shared, code)
 
 
 def shared_names(listed: Collection[str], plain: PlainStack, stored: Stored) -> set[str]:

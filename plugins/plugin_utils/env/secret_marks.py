@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 
 from ...module_utils.model.passwords import PLACEHOLDER
+from .project_code import NO_CODE, ProjectCode
 
 _SECRET_NAME = re.compile(
     r"(?:PASS(?:WORD|WD|PHRASE)?|(?:^|_)PW|PWD|SECRET|[^_]_?KEY|TOKEN|SALT|PEPPER|DSN|WEBHOOK"
@@ -69,8 +70,13 @@ def names_secret(name: str) -> bool:
     return bool(_SECRET_NAME.search(_words(name)) and not _NO_SECRET_NAME.search(_words(name)))
 
 
-def of_value(name: str, value: str, finds_random: bool = True) -> Marks:
-    """Return the marks of a variable, or with an empty name those of a command line."""
+def of_value(
+    name: str, value: str, finds_random: bool = True, code: ProjectCode = NO_CODE
+) -> Marks:
+    """Return the marks of a variable, or with an empty name those of a command line.
+
+    The name of a module of the project's `code` is no address.
+    """
     key, value = _words(name), value.strip()
     found = Marks(set(_PRIVATE_KEY.findall(value)))
     # Each instance has its own database, whose password is still a placeholder.
@@ -87,20 +93,21 @@ def of_value(name: str, value: str, finds_random: bool = True) -> Marks:
         found.secrets.add(value)
     elif not _VERSION_NAME.search(key):
         found.secrets |= set(_random(rest) if finds_random else ())
-        found.addresses |= set(_hosts(rest, bool(_ADDRESS_NAME.search(key))))
+        found.addresses |= set(_hosts(rest, bool(_ADDRESS_NAME.search(key)), code))
     for option, assigned, inner in _ASSIGNED.findall(value):
         if "=" not in inner.rstrip("="):
-            found.add(of_value(option or assigned, inner, finds_random=False))
+            found.add(of_value(option or assigned, inner, finds_random=False, code=code))
     found.secrets = {one for one in found.secrets if not _PLAIN.fullmatch(one)}
     return Marks(found.secrets) if _CLIENTS_NAME.search(key) else found
 
 
-def of_file(name: str, text: str) -> Marks:
+def of_file(name: str, text: str, code: ProjectCode = NO_CODE) -> Marks:
     """Return the marks of a mounted file. Only settings count, and not the links of a page."""
     found = Marks(set(_PRIVATE_KEY.findall(text)))
     for line in text.splitlines() if _CONFIG_FILE.fullmatch(name) else ():
         if setting := _CONFIG_LINE.fullmatch(line.partition(" #")[0]):
-            found.add(of_value(setting[1], setting[2].strip(" \t\"',;"), finds_random=False))
+            value = setting[2].strip(" \t\"',;")
+            found.add(of_value(setting[1], value, finds_random=False, code=code))
     return found
 
 
@@ -132,7 +139,7 @@ def _host(address: str) -> str:
     return re.sub(r":\d*$", "", address).strip("[]").lower().removesuffix(".")
 
 
-def _hosts(text: str, is_named: bool) -> Iterator[str]:
+def _hosts(text: str, is_named: bool, code: ProjectCode) -> Iterator[str]:
     """Yield the host names in a text without URLs. With `is_named`, any word is one."""
     for word in re.split(r"""[\s,;="'()]+""", text):
         if "@" in word and re.search(r":", word):  # USER:PASSWORD@HOST or USER@HOST:PATH
@@ -145,7 +152,7 @@ def _hosts(text: str, is_named: bool) -> Iterator[str]:
         has_port = found["port"] and re.match(r"[a-z]", host)
         if (
             _ip(host)
-            or _DOMAIN.fullmatch(host)
+            or (_DOMAIN.fullmatch(host) and not (word == found["host"] and code.has_module(word)))
             or (has_port and "." in host)
             or is_named
             or (has_port and word == text.strip() and len(found["port"]) > 3)

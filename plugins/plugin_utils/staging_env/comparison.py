@@ -18,6 +18,7 @@ from ...module_utils.stackfile.postgres_proxy import MEMBERS_NETWORK, PROXY
 from ...module_utils.stackfile.schema import as_list, as_mapping, networks_of, pairs, source_of
 from ..env import secret_marks
 from ..env.derived_values import UNSET
+from ..env.project_code import ProjectCode
 from ..env.secret_marks import Marks
 from ..stackfile import env_files
 from ..stackfile.env_files import Stored
@@ -66,6 +67,10 @@ class Rendered:
         return {name: as_mapping(body) for name, body in every.items() if name != PROXY}
 
     @cached_property
+    def _code(self) -> ProjectCode:
+        return ProjectCode.of(self.plain, self.stored)
+
+    @cached_property
     def values(self) -> list[Value]:
         return [*self._settings(), *self._secrets(), *self._files()]
 
@@ -100,10 +105,11 @@ class Rendered:
         for service, body in self.services.items():
             arguments = as_mapping(self.plain.read.builds.get(service)).get("args")
             for name, value in [*pairs(body.get("environment")).items(), *pairs(arguments).items()]:
-                yield _variable(name, str(value or ""))
+                yield self._variable(name, str(value or ""))
             for key in ("command", "entrypoint"):
                 line = " ".join(map(str, as_list(body.get(key))))
-                yield Value(f"{service}.{key}", line, secret_marks.of_value("", line))
+                marks = secret_marks.of_value("", line, code=self._code)
+                yield Value(f"{service}.{key}", line, marks)
             hosts = body.get("extra_hosts")
             listed = [f"{k}={v}" for k, v in as_mapping(hosts).items()] or map(str, as_list(hosts))
             line = " ".join(
@@ -132,14 +138,14 @@ class Rendered:
             if any(path == str(one) for one in with_variables):
                 with suppress(ValueError):
                     values = read_dotenv(text, {}, {}).values
-                    yield from (_variable(*pair) for pair in values.items())
+                    yield from (self._variable(*pair) for pair in values.items())
             else:
                 key = self.stored.key(path) if file else name
-                yield Value(key, text, secret_marks.of_file(key if file else ".conf", text))
+                marks = secret_marks.of_file(key if file else ".conf", text, self._code)
+                yield Value(key, text, marks)
 
-
-def _variable(name: str, value: str) -> Value:
-    return Value(name, value, secret_marks.of_value(name, value))
+    def _variable(self, name: str, value: str) -> Value:
+        return Value(name, value, secret_marks.of_value(name, value, code=self._code))
 
 
 def compare(staging: Rendered, production: Rendered) -> dict[Kind, list[str]]:
