@@ -75,7 +75,7 @@ class _Reader:
         self.snippets: dict[str, list[Directive]] = {}
 
     def parsed(self, text: Text) -> list[Directive]:
-        values = self.files.service.built.variables | dict(self.files.service.environment)
+        values = {**self.files.service.built.variables, **self.files.service.environment}
         # A site whose address is an unset variable stays a site.
         content = _VARIABLE.sub(lambda one: values.get(one[1]) or one[2] or "unset", text.content)
         text = Text(f"{content}\n", text.file, text.first_line)

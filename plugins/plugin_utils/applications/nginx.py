@@ -97,7 +97,7 @@ class _Reader:
         sources += [_TEMPLATES] if re.fullmatch(wanted, "/etc/nginx/conf.d/default.conf") else []
         self.has_gaps |= any(map(self.files.is_foreign, sources))
         templates = [text for source in sources for text in self.files.matching(source)]
-        values = self.files.service.built.variables | dict(self.files.service.environment)
+        values = {**self.files.service.built.variables, **self.files.service.environment}
         filled = [Text(_filled(one.content, values), one.file, one.first_line) for one in templates]
         return [*self.files.matching(pattern), *filled]
 

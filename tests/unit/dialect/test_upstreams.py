@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import cluster
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import commands
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
@@ -137,3 +138,15 @@ def test_an_upstream_that_stops_first_is_announced_and_awaited(manager, app, pau
     assert stages(found) == [(["app"], ["app"])] * pauses
     assert ("Requests that front passes to it fail meanwhile." in str(found.plan_lines)) is pauses
     assert stages(plan(manager, app=app | EDITED)) == []
+
+
+@pytest.mark.parametrize(("app", "waits"), [(APP, False), (WRITES, True)])
+def test_a_rollback_holds_the_proxy_back_while_its_upstream_has_no_task(manager, app, waits):
+    manager.record(plan(manager, app=app).compose)
+    manager.record(plan(manager, front=EDITED, app=app | EDITED).compose)
+    automatic = cluster.read(manager, {"stack": "shop", "release": 1}, manager.docker)
+    assert ("first" in automatic) is waits
+    if waits:
+        whole, first = (compose.load(automatic["handed_over"]), automatic["first"])
+        assert compose.load(first["text"])["services"] == {"app": whole["services"]["app"]}
+    assert stages(manager.roll_back(1)) == [(["app"], ["app"])] * waits
