@@ -112,8 +112,8 @@ def save_folder(target: Path, pieces: Iterator[bytes], size: int, prefix: str) -
                     note(f"Left out: {problem}")
                 archive.members.clear()  # type: ignore[attr-defined]  # it would keep each header
         stream.read()  # a failure of the sender comes after its last byte
-        for database, problem in sqlite_files.settle_below(folder).items():
-            _note_journals(str(database.relative_to(folder)), problem)
+        for database, reason in sqlite_files.settle_below(folder).items():
+            _note_journals(str(database.relative_to(folder)), reason)
 
 
 class _Stream(io.RawIOBase):
