@@ -11,8 +11,9 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
+from ...module_utils.dialect.site_variable import DOMAIN
 from ...module_utils.stackfile import exposure
-from ...module_utils.stackfile.schema import as_mapping
+from ...module_utils.stackfile.schema import as_mapping, networks_of
 from . import secret_marks
 from .sources import ARGUMENTS, Setting, Source, Sources
 
@@ -93,12 +94,16 @@ def _is_own_override(
     followers: Collection[str],
     routed: Collection[str],
 ) -> bool:
-    """`init` replaces the laptop's values, and treats two services of one image alike, unless only
-    one of them has a route. So only a user gives a worker a value that its web service lacks."""
-    if setting.service in routed or setting.part == ARGUMENTS or not wanted.old:
+    """`init` replaces a laptop's value for a web service too. So only a user gives a worker a value
+    that the web service of the same image lacks."""
+    if setting.part == ARGUMENTS or DOMAIN in setting.uses or setting.value in wanted.old:
         return False
-    image = _image(setting.service, sources)
-    return setting.value not in wanted.old and any(_image(f, sources) == image for f in followers)
+    servers = {name for name, body in sources.bodies.items() if body.keys() & {"ports", "expose"}}
+    for name in routed:
+        servers |= {name, *networks_of(sources.bodies.get(name, {}).get("depends_on"))}
+    images = {_image(name, sources) for name in servers.intersection(followers)}
+    is_worker = setting.service not in servers and _image(setting.service, sources) in images
+    return is_worker and bool(wanted.old)
 
 
 def _is_own(

@@ -58,12 +58,28 @@ services:
   web: {build: ., env_file: [.env, web.env]}
   db: {image: "postgres:17", env_file: [.env]}
 """
+BEHIND_PROXY = """\
+services:
+  web: {image: nginx}
+  app: {build: ., env_file: .env}
+  job: {build: ., env_file: .env}
+"""
 ARGUMENT = "services:\n  web:\n    build:\n      args:\n        A: fixed\n"
 PASSED = "services:\n  web: {build: {context: ., args: [A]}}\n"
 # The project, the line that is named, and whether a terminal offers to delete it.
 REJECTED = {
     "init's lines": ({"server": overriding("web", "worker")}, f"{SERVER}:9", True),
     "init's line for the site alone": ({"server": overriding("web")}, f"{SERVER}:5", True),
+    "a later job behind a proxy": (
+        {"server": overriding("app"), "compose": BEHIND_PROXY},
+        f"{SERVER}:5",
+        True,
+    ),
+    "a worker's address": (
+        {"server": overriding("worker", value="${MONSTERSTACK_DOMAIN:-a.test}")},
+        f"{SERVER}:5",
+        True,
+    ),
     "a new variable": ({"server": overriding("web"), "dotenv": ""}, f"{SERVER}:5", True),
     "a build argument": ({"server": ARGUMENT, "compose": PASSED}, f"{SERVER}:5", True),
     "a line above another": (
