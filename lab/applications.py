@@ -31,7 +31,7 @@ def _entrypoint(name: str) -> tuple[str, ...]:
     return ("sh", "-c", (HERE / f"entrypoints/{name}.sh").read_text(), "entrypoint")
 
 
-def _system(user: str, number: int, home: str) -> tuple[str, ...]:
+def minimal_system(user: str, number: int, home: str) -> tuple[str, ...]:
     """Return the hooks that give a bare image a shell, /tmp and one user beside root."""
     account = f"{user}:x:{number}:{number}::{home}:/bin/sh"
     return (
@@ -51,7 +51,7 @@ _WORDPRESS = Container(
     packages="wordpress,wordpress-theme-twentytwentyfive,apache2,libapache2-mod-php,busybox-static",
     bare=True,
     hooks=(
-        *_system("www-data", 33, "/var/www"),
+        *minimal_system("www-data", 33, "/var/www"),
         # Debian spreads WordPress over several folders and links them.
         'cd "$1" && mkdir -p usr/src && rm -f usr/share/wordpress/wp-config.php',
         'chroot "$1" /usr/bin/busybox sh -ec "cd /usr/share/wordpress; '
@@ -74,7 +74,7 @@ _MARIADB = Container(
     packages="mariadb-server-core,mariadb-client,busybox-static",
     bare=True,
     hooks=(
-        *_system("mysql", 999, "/var/lib/mysql"),
+        *minimal_system("mysql", 999, "/var/lib/mysql"),
         'install -d -o 999 -g 999 "$1/var/lib/mysql"',
         # Each client program has 5 MB.
         'cd "$1/usr/bin" && rm -f mariadb-binlog mariadb-conv mariadb-import mariadb-plugin '
@@ -94,7 +94,7 @@ _GITEA = Container(
     conda="gitea==1.25.5",
     bare=True,
     hooks=(
-        *_system("git", 1000, "/data/git"),
+        *minimal_system("git", 1000, "/data/git"),
         'cd "$1" && rm bin lib lib64 sbin',  # bash brings these links, which the last hook makes
     ),
     environment=("USER=git", "GITEA_CUSTOM=/data/gitea"),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from lab.applications import minimal_system
 from lab.container import Container
 
 _CA = "/etc/ssl/certs/ca-certificates.crt"
@@ -73,9 +74,34 @@ _NODE = Container(
     ),
     command=("node",),
 )
+# Debian's Node.js is too old. conda-forge's finds its own libraries in ../lib.
+_NODE_26 = Container(
+    name="library/node",
+    tag="26-slim",
+    title="conda-forge's Node.js 26",
+    packages="busybox-static,libc6",
+    bare=True,
+    hooks=(
+        *minimal_system("node", 1000, "/home/node"),
+        'env -u TMPDIR bash -ec \'. "$PROJECT_DIR/bin/lib.sh"; ensure_conda nodejs==26.10.0; '
+        'from=${PATH##*:}; install -D "$from/node" "$0/usr/local/bin/node"; '
+        'install -D -t "$0/usr/local/lib" $(ldd "$from/node" | grep -o "$from[^ ]*")\' "$1"',
+    ),
+    command=("node",),
+)
+# The lab does not reach rubygems.org, so this image has the gems of a new Rails project.
+_RUBY = Container(
+    name="library/ruby",
+    tag="3.3-slim",
+    title="Ruby 3.3 with Rails 7.2",
+    packages="ruby-rails,bundler,puma,ruby-sqlite3,ruby-jbuilder,ruby-bootsnap,tzdata,passwd",
+    hooks=('chroot "$1" useradd --uid 1000 --create-home rails',),
+    command=("irb",),
+)
 
 
 def containers(postgres: Container) -> tuple[Container, ...]:
     """Return the images. The earlier tags of `postgres` share its layer, and so its version."""
     tags = (replace(postgres, tag=tag) for tag in ("15", "16"))
-    return (_PYTHON, _OLDER_PYTHON, _NGINX, _NODE, replace(_NODE, tag="20-alpine"), *tags)
+    nodes = (_NODE, replace(_NODE, tag="20-alpine"), _NODE_26)
+    return (_PYTHON, _OLDER_PYTHON, _NGINX, *nodes, _RUBY, *tags)

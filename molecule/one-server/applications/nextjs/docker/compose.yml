@@ -1,0 +1,9 @@
+---
+services:
+  web:
+    build:
+      context: .
+      args:
+        REGISTRY: ${REGISTRY}
+    ports:
+      - "3000:3000"
