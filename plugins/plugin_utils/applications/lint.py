@@ -37,7 +37,8 @@ def _addresses(application: Application, definition: Definition, domain: str) ->
         service = address.service
         place = application.place_of_variable(service, address.name, address.is_argument)
         shown = address.shown(domain)
-        remedy = to_set(application, service, address.name, shown) or f"write {shown}"
+        remedy = to_set(application, service, address.name, shown, address.is_argument)
+        remedy = remedy or f"write {shown}"
         if address.other:
             remedy = f"If browsers use it, give {address.other} a route, and write its address."
         elif address.is_certain:
