@@ -43,6 +43,7 @@ from ..release import (
     manual_changes,
     obstacles,
     restarts,
+    rollback_order,
     start_checks,
     unjudged,
     update_defaults,
@@ -215,6 +216,10 @@ def _recorded_release(
     relayed = compose.escaped(isolation.for_rollback(stack, kept, ports))
     working = {**again, "services": {**again["services"], **relayed}}
     working = deployable.without_jobs(working, then, _waiting(view, then))
+    # The record cannot tell which settings differ, so each running service counts as changed.
+    due = {n: every[n] if n in view.running else {"action": "new"} for n in every}
+    due = {name: entry for name, entry in due.items() if name in working["services"]}
+    first = rollback_order.steps(working, due, is_escaped=True)
     return {
         "release": whole,
         "seconds_needed": timing.seconds_needed(again, every),
@@ -223,6 +228,7 @@ def _recorded_release(
         "redeployable_text": compose.dump(again),
         "obstacles": found.work(),
         "handed_over": compose.dump(working),
+        **({"first": first[0]} if first else {}),
         "jobs_again": deployable.jobs_in(working),
         **({"newer_images": data_images.lines(whole, newer)} if newer else {}),
     }
@@ -268,7 +274,10 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         text = "".join(head) + compose.dump(deployable.redeployable(document))
     images = [references.parse_reference(body["image"]) for body in given["services"].values()]
     entries, found = _changes(view, document)
-    steps = [] if options.restores else _steps(view, given, document, before, entries, found)
+    if options.restores:
+        steps = [] if found.work() else rollback_order.steps(document, entries)
+    else:
+        steps = _steps(view, given, document, before, entries, found)
     if volume_options is not None:
         touched = data.touched_services(given, entries, steps, view.cluster)
         earlier = good_files(view.records)

@@ -49,6 +49,23 @@
       retries: "{{ __stack_retries }}"
       delay: "{{ __stack_pause }}"
 
+    # nginx exits at its start while an upstream has no healthy task.
+    - name: Rollback | Deploy all but the application's own proxy
+      ansible.builtin.include_tasks: deploy_text.yml
+      vars:
+        __stack_what: Roll back the services behind the proxy
+        __stack_text: "{{ __stack_last.first.text | monsterstack.swarm._held(stack_plan.work.prepare.holds) }}"
+      when: __stack_last.first is defined
+
+    - name: Rollback | Wait for the services behind the proxy
+      monsterstack.swarm.stack_verdict:
+        stack: "{{ stack_plan.work.stack }}"
+        timeout: "{{ __stack_last.first.seconds }}"
+        services: "{{ __stack_last.first.services }}"
+        before: "{{ __stack_last.versions }}"
+        fail: false
+      when: __stack_last.first is defined
+
     - name: Rollback | Deploy the last good release
       ansible.builtin.import_tasks: deploy_text.yml
       vars:
