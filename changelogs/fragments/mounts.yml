@@ -22,7 +22,6 @@ bugfixes:
     For a written file, ``bind-written`` no longer advises a volume that would hide the image's code.
 breaking_changes:
   - >-
-    With an override file of version 2.0, no release leaves out a mount that it kept before. But a
-    mount such as ``./src:/app/src`` that you added after ``init``, or whose comment you deleted,
-    now arrives on the server. To leave out every mount of code that the image has, add the line
-    ``x-monsterstack-sources: image`` to ``compose.server.yml``.
+    With an override file, a mounted subfolder whose code the image has at the same place is left out
+    under any name, so its edits reach the server. If it was a volume with files, ``data-left-behind``
+    rejects the next release. Add the printed mount to ``compose.server.yml`` to keep that volume.

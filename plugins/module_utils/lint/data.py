@@ -273,7 +273,7 @@ def _check_replaced(release: Release, service: Service) -> Iterator[Finding]:
             remedy = _move(release, new, "shared")
         elif new and old.name == new.name + mounts.SHARED:
             remedy = f"Keep `shared: true`, or: {_move(release, new, 'NODE')}"
-        elif new and new.is_plain and old.is_plain:
+        elif old.is_plain and (not new or new.is_plain):
             remedy = f"{abandoned_data.keeping(release, old, new)} {MEANT}"
         yield service_finding("data-left-behind", service, text, remedy)
 

@@ -13,7 +13,6 @@ from functools import lru_cache
 from itertools import chain, islice
 from pathlib import Path
 
-from ...module_utils.engine import git_command
 from ...module_utils.lint.database_images import POSTGRES, POSTGRES_17
 from ...module_utils.model.findings import Finding, error
 from ...module_utils.model.references import parse_reference
@@ -186,34 +185,6 @@ def empty_images(application: Application, after: Application | None = None) -> 
                 yield error(str(service.dockerfile), text, remedy)
 
 
-def carried_before(
-    application: Application, service: Service, named: Collection[Path]
-) -> list[Volume]:
-    """Return the mounts that a release of version 2.0 may have kept, and that therefore stay.
-
-    `named` are the folders that the override file of that version says are left out.
-    """
-
-    def was_left_out(mount: Volume) -> bool:
-        path, folder = in_context(application, service, mount), application.path(mount.source)
-        has_code = any(_CODE_FILE.fullmatch(file.name) for file in folder.glob("*"))
-        if path == "." or folder in named or (path in service.built.sources and has_code):
-            return True
-        # A release rejected a larger mount, unless other mounts covered its files.
-        inner = (one for one in service.mounts if one != mount and one.kind == "bind")
-        is_covered = any(is_within(one.target, mount.target) for one in inner)
-        tracked = [folder / name for name in git_command.tracked(folder)] if folder.is_dir() else []
-        return not is_covered and (
-            is_large_input(application, service, mount) or _are_too_large(tracked)
-        )
-
-    return [
-        mount
-        for mount in service.mounts
-        if _is_source(application, service, mount) and not was_left_out(mount)
-    ]
-
-
 def check_large(application: Application, service: Service, mount: Volume) -> Finding | None:
     """Return the error for a writable mount that is too large, although the image has its files."""
     if mount.read_only or not _needs_image(application, service, mount):
@@ -227,13 +198,9 @@ def check_large(application: Application, service: Service, mount: Volume) -> Fi
 
 
 def for_development(
-    application: Application,
-    service: Service,
-    home: Path,
-    listed: Collection[str],
-    staying: Collection[Volume],
+    application: Application, service: Service, home: Path, listed: Collection[str]
 ) -> list[Volume]:
-    """Return the user's mounts that a server lacks, which are none of `staying`.
+    """Return the user's mounts that a server lacks.
 
     `home` is a folder of the project, and `listed` are the targets in the override file.
     """
@@ -241,4 +208,5 @@ def for_development(
         mount for mount in service.mounts if is_unused_project(application, service, mount, home)
     ]
     moved = for_new_postgres(service) if POSTGRES in listed else []
+    staying = [mount for mount in service.mounts if posixpath.normpath(mount.target) in listed]
     return [*of_sources(application, service, staying), *unused, *moved]

@@ -11,10 +11,8 @@ from __future__ import annotations
 import json
 import posixpath
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
-from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
@@ -32,9 +30,6 @@ from .model import Application, Service, mount_of
 RULE = "volume-overridden"
 # `init` ends its comment on a list that only adds mounts with this sentence.
 OTHERS_STAY = "Its other mounts stay."
-# With this key, which the override files of version 2.0 lack, the Dockerfile alone says which
-# subfolders are sources. Without it, no running service loses a mount that it may have.
-SOURCES = "x-monsterstack-sources"
 _INIT_COMMENT = re.compile(
     r"# (?:The image (?:has the code|lacks)|It has no use for|PostgreSQL 18 starts|It shares"
     r"|No server has|The volume dir-).*"
@@ -68,7 +63,6 @@ class OverrideLists:
         self._before, self._project, self._override = before, project, override
         self._home, self._as_listed = home, as_listed
         self._bodies = as_mapping(project.documents[str(override)].get("services"))
-        self._follows_image = SOURCES in project.documents[str(override)]
         self.services = {name: self._decide(service) for name, service in before.services.items()}
 
     def apply(self) -> None:
@@ -120,23 +114,6 @@ class OverrideLists:
         )
         return list(filter(None, found))
 
-    @cached_property
-    def _named_folders(self) -> set[Path]:
-        """The folders whose mounts a comment of version 2.0 calls left out."""
-        text = self._project.texts[str(self._override)]
-        return {
-            self._before.path(mount.source)
-            for name, service in self._before.services.items()
-            for mount in service.mounts
-            if _is_named(_comments_of(text, name), mount)
-        }
-
-    def _staying(self, service: Service, listed: Collection[str]) -> list[Volume]:
-        """Return the mounts that stay even if the image has their files."""
-        if not self._follows_image:
-            return mounts.carried_before(self._before, service, self._named_folders)
-        return [mount for mount in service.mounts if _target(mount) in listed]
-
     def _is_readable(self, name: str) -> bool:
         """Return whether the override file keeps a service, and has no invalid value for it."""
         body = self._bodies.get(name) or {}
@@ -157,9 +134,7 @@ class OverrideLists:
             listed[_target(mount)] = entry
             if folder := _replaced_folder(before, service, mount):
                 result.folders[mount.source] = folder
-        left_out = mounts.for_development(
-            before, service, self._home, listed, self._staying(service, listed)
-        )
+        left_out = mounts.for_development(before, service, self._home, listed)
         users = {
             mount: before.as_written(service, entry)
             for entry in as_list(service.body.get("volumes"))
@@ -213,14 +188,6 @@ def _is_named(comment: str, mount: Volume) -> bool:
     """Return whether the comment of `init` says that it has left a mount out."""
     targets = re.search(r"nothing is mounted at (.*?)\.(?: |$)", comment)
     return bool(targets and mount.target in targets[1].split(", "))
-
-
-def _comments_of(text: str, service: str) -> str:
-    """Return the comments between a service's name and its list of volumes, as one line."""
-    above = reversed(text.split("\n")[: _list_line(text, service)])
-    name = re.compile(rf"\s*[\"']?{re.escape(service)}[\"']?:\s*(?:#.*)?")
-    lines = [line.strip() for line in takewhile(lambda one: not name.fullmatch(one), above)]
-    return " ".join(line.lstrip("# ") for line in reversed(lines) if line.startswith("#"))
 
 
 def _list_line(text: str, service: str) -> int:

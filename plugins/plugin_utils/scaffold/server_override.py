@@ -23,7 +23,7 @@ from ..applications.addresses import SITE, addresses_in
 from ..applications.kinds import is_database
 from ..applications.lint import behind
 from ..applications.model import Application, Service, Target
-from ..applications.override_lists import OTHERS_STAY, SOURCES
+from ..applications.override_lists import OTHERS_STAY
 from ..applications.proxies import COMPANIONS, proxies_of
 from . import owner_plan
 from .server_mounts import MountPlan, Mounts
@@ -31,9 +31,7 @@ from .server_mounts import MountPlan, Mounts
 HEADING = f"""\
 # What the application needs on a server. definition.yml lists this file after your Compose files.
 # Edit it freely: init does not write it again. {DOMAIN} is the host of the first route.
-
 # Each release leaves out a mount of code that the image has too, unless this file lists it.
-{SOURCES}: image
 """
 # No stack selects this profile, so its services do not run.
 PROFILE = "not-on-server"

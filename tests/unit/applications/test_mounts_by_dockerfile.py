@@ -1,5 +1,6 @@
 """The Dockerfile says which mounts are sources. Data stays, and each remedy leads to a site."""
 
+import json
 import re
 import shutil
 
@@ -11,7 +12,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications.mo
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import compose_project
 from tests.unit.applications.test_init_for_servers import OVERRIDE, WEB, Site, compose
 from tests.unit.applications.test_init_keeps_data import IMAGE, lost, mounts, project
-from tests.unit.applications.test_later_mounts import CASES, commit, set_mounts
+from tests.unit.applications.test_later_mounts import CASES, set_mounts
 from tests.unit.scaffold.test_compose_project import write as write_plan
 from tests.unit.stackfile.test_stack_folders import write
 
@@ -82,31 +83,12 @@ def test_a_later_mount_of_sources_is_left_out(tmp_path):
     assert mounts(site) == {}
 
 
-NAMED = (
-    "services:\n  web:\n    # The image has the code, so nothing is mounted at {}.\n    volumes: []"
-)
-# Each row has further files, an override file of version 2.0, and the volumes.
-RELEASED = {
-    "it was a volume": ({}, "services: {}", WHOLE),
-    "another mount was left out": ({}, NAMED.format("/app/src"), WHOLE),
-    "it was left out": ({}, NAMED.format("/app/src, /app/gallery"), {}),
-    "with CRLF": ({}, NAMED.format("/app/gallery").replace("\n", "\r\n"), {}),
-    "COPY names it": (
-        {"Dockerfile": IMAGE.replace(". .", "gallery gallery"), "gallery/a.py": "1"},
-        "services: {}",
-        {},
-    ),
-    "it was rejected": ({"gallery/banner.gif": LARGE}, "services: {}", {}),
-    "after the upgrade step": ({}, "x-monsterstack-sources: image\nservices: {}", {}),
-}
-
-
-@pytest.mark.parametrize(("files", "override", "expected"), RELEASED.values(), ids=RELEASED)
-def test_a_stack_of_version_2_0_keeps_its_mounts(tmp_path, files, override, expected):
-    site = project(tmp_path, CODE | files, volumes=[GALLERY])
-    (tmp_path / OVERRIDE).write_text(override)
-    commit(tmp_path)
-    assert volumes(site) == expected
+def test_a_folder_of_code_keeps_its_volume_once_the_override_file_lists_it(tmp_path):
+    site = project(tmp_path, CODE, volumes=[GALLERY])
+    kept = {"services": {"web": {"volumes": ["dir-gallery:/app/gallery"]}}}
+    kept["volumes"] = {"dir-gallery": {"name": "blog_dir-gallery"}}
+    (tmp_path / OVERRIDE).write_text(json.dumps(kept))
+    assert volumes(site) == WHOLE
 
 
 def test_a_large_folder_without_code_comes_from_the_image_once_it_is_read_only(tmp_path):
