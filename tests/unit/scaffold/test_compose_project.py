@@ -221,7 +221,7 @@ def in_terminal(folder, words, answers):
                 output += os.read(ours, 4096)
             elif process.poll() is not None:
                 break
-            elif output.rstrip().endswith((b"]", b"later:", b"(hidden):")):
+            elif output.rstrip().endswith((b"]", b"site?", b"later:", b"(hidden):")):
                 # The answer is repeated, because the prompt discards early input.
                 question = output.rstrip().splitlines()[-1]
                 os.write(ours, next((answers[key] for key in answers if key in question), b"\r"))
