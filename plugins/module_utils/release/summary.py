@@ -214,7 +214,8 @@ def _privacy(
 ) -> list[str]:
     """Say that a site is private, or that its mark has no effect because it is open."""
     if is_private:
-        ports = " Its public ports are open all the same." if files.get("public_ports") else ""
+        has_ports = any((files.get("public_ports") or {}).values())
+        ports = " Its public ports are open all the same." if has_ports else ""
         return [f"stack {stack}: {private_site.advice(stack)}{ports}"]
     was_private = private_site.runs_private(running.get("running") or {})
     if was_private or not (files.get("private") and files.get("routes")):
