@@ -74,8 +74,11 @@ def judge(application: Application, definition: Definition) -> Judgement:
         if stops_database(use) or (backing.is_meant_for(use) and not backing.keeps(use))
     ]
     origins = _Origins(application, open_uses)
+    off = {use.label for use in open_uses if use.is_blank and _is_unused(application, use)}
     for use in open_uses:
-        if use.is_blank and _is_unused(application, use):
+        # A second name for a variable shares the feature of the first.
+        is_passed = use.label in off and not (is_own(application, use) or stops_database(use))
+        if use.is_blank and (is_passed or _is_unused(application, use)):
             result.unused.append(use)
         elif reason := origins.reason(use):
             result.known.append(Known(use, reason))
@@ -187,8 +190,9 @@ def _in_tracked_files(folder: Path, values: set[str]) -> set[str]:
 def is_replaceable(application: Application, known: Known) -> bool:
     """Return whether a secret is a key that works with any random value."""
     use = known.use
-    if known.reason is Reason.IN_GIT:  # the value works, so stored data may depend on it
-        return is_own(application, use) and not re.search("ENCRYPTION|SALT|PEPPER", use.name)
+    if known.reason is Reason.IN_GIT:  # the value works, so people or stored data may need it
+        only_signs = not re.search("PASS|ENCRYPTION|SALT|PEPPER", use.name.upper())
+        return only_signs and is_own(application, use)
     return is_own(application, use) or (not use.is_blank and secret_uses.may_be_own(use))
 
 

@@ -144,7 +144,8 @@ def of_variable(
     template = str(written.get(name))
     if source:
         template = line_at(application, application.line_in(source.file, source.name))
-    if inner := _passing(application, template, value, source.file if source else None):
+    inner = _passing(application, template, value, source.file if source else None)
+    if inner and (value or source):  # an empty value may be one part of a Compose file's text
         source, place = inner, application.line_in(inner.file, inner.name) or place
     return Use(service, kind, name, value, place, source, host)
 
@@ -159,11 +160,12 @@ def _passing(
     application: Application, template: str, value: str, file: Path | None = None
 ) -> Source | None:
     """Return the variable through which a template in `file` gets a value."""
-    for name, default in _REFERENCE.findall(template) if value else ():
-        if (application.values.get(name) or default) == value:
-            return Source(application.dotenv, name)
+    references = _REFERENCE.findall(template)
+    for name, default in references if value or len(references) == 1 else ():
         if file and application.pairs_in(file, application.values).get(name) == value:
             return Source(file, name)
+        if (application.values.get(name) or default) == value:
+            return Source(application.dotenv, name)
     return None
 
 

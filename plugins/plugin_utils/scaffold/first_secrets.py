@@ -8,6 +8,7 @@ import os
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
 import yaml
 
@@ -146,7 +147,7 @@ class _Writer:
 
 def _with_text(text: str, path: Sequence[str], value: str) -> str:
     """Return the override file's text with a value. A value that `init` wrote there is replaced."""
-    node = yaml.compose(text)
+    node: Any = yaml.compose(text)
     for name in path:
         node = next((inner for key, inner in node.value if key.value == name), None)
         if node is None:

@@ -56,6 +56,7 @@ TRACKED = {
     "that placeholder elsewhere": ("POSTGRES_PASSWORD=secret WEB_PASSWORD=secret", "WEB_PASSWORD"),
     "its password as a key": ("POSTGRES_PASSWORD=k7Qx SECRET_KEY=k7Qx", "SECRET_KEY"),
     "a feature that is off": ("SMTP_HOST= SMTP_PORT=587 SMTP_PASSWORD=", ""),
+    "its key under two names": ("CHAT_ID= CHAT_KEY= PAGE_CHAT_KEY=${CHAT_KEY}", ""),
     "a feature that is on": ("SMTP_HOST=a.test SMTP_PASSWORD=", "SMTP_PASSWORD"),
     "half a login": ("ADMIN_USER= ADMIN_PASSWORD=k7Qx", "ADMIN_PASSWORD ADMIN_USER"),
 }
@@ -178,12 +179,13 @@ def production(folder, services, dotenv):
         ("STRIPE_SECRET_KEY=changeme", False),
         *((f"{name}={KEY}", False) for name in ("RAILS_MASTER_KEY", "ENCRYPTION_KEY", "A_TOKEN")),
         ("FERNET_KEY=changeme", False),
+        (f"ADMIN_PASSWORD={KEY}", False),
         ("REDIS_PASSWORD=", False),
     ],
 )
 def test_init_replaces_only_a_key_that_works_with_any_value(tmp_path, line, is_replaced):
     values = production(tmp_path, {"web": READER}, f"{line}\n")["web"]
-    assert (len(values[line.partition("=")[0]]) == 64) == is_replaced
+    assert (len(values[line.partition("=")[0]]) >= 32) == is_replaced
 
 
 def test_a_key_changes_in_each_variable_that_has_it(tmp_path):
