@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -19,7 +19,7 @@ from ..applications.kinds import is_database
 from ..applications.model import Application
 from ..applications.secret_list import free_variable
 from ..applications.secret_origins import Judgement, Known, is_replaceable, judge
-from ..applications.secret_uses import Kind, Use, line_at
+from ..applications.secret_uses import Kind, Use, line_at, of_service
 from ..applications.secrets import holders, random_value
 from ..env.stack_vault import StackVault
 from ..stackfile import env_text
@@ -75,6 +75,24 @@ def plan(
         list(dict.fromkeys(one)) for one in (result.renewed, result.moved)
     )
     return result
+
+
+def passed_again(application: Application, override: str, stored: Collection[str]) -> str:
+    """Return a rewritten override file that passes the secrets which `plan` once moved.
+
+    `stored` are the variables of the vault's .env.
+    """
+    for service in application.services.values():
+        for use in of_service(application, service):
+            if use.source or use.kind not in (Kind.VARIABLE, Kind.URL):
+                continue
+            # The longer name avoided a variable that this clone's .env may lack.
+            first = free_variable(application, use)
+            names = (free_variable(application, use, [first]), first)
+            if name := next((name for name in names if name in stored), ""):
+                path = ("services", service.name, "environment", use.name)
+                override = _with_text(override, path, f"${{{name}}}")
+    return override
 
 
 def _has_variables(application: Application, use: Use) -> bool:

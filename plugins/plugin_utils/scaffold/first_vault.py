@@ -17,7 +17,7 @@ from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.engine import private_files
 from ...module_utils.images import build_contexts
-from ...module_utils.stackfile.definition import FILE, VARIABLE
+from ...module_utils.stackfile.definition import FILE, VARIABLE, inventory_variable
 from ...module_utils.stackfile.definition_data import OVERRIDE, Definition
 from ...module_utils.volumes import local_folder
 from ..applications import on_server
@@ -130,6 +130,24 @@ def for_new_stack(
             "file."
         )
     return [*lines, UNCHECKED]
+
+
+def with_moved_secrets(folder: Path, stack: str, files: dict[str, File]) -> dict[str, File]:
+    """Return the planned files. A new override file of an existing stack keeps the vault's secrets.
+
+    Production would otherwise get the Compose file's keys again. Raises OSError and ValueError.
+    """
+    home, name = folder / "stacks" / stack, f"stacks/{stack}/{OVERRIDE}"
+    paths = compose_project.listed_files(home / FILE)
+    if name not in files or os.path.lexists(folder / name) or home / OVERRIDE not in paths:
+        return files
+    text = files[name].content().decode()
+    application = Application(paths, None, {home / OVERRIDE: text})
+    content = encrypted_files.read(env_files.vault_path(folder / "inventory", stack), folder, True)
+    stored = Stored.of(home, content.get(inventory_variable(stack, env_files.PART)))
+    dotenv = stored.texts.get(stored.key(application.dotenv), "")
+    text = first_secrets.passed_again(application, text, env_text.templates(dotenv, Format.DOTENV))
+    return files | {name: File(text.encode)}
 
 
 def _first_texts(plain: PlainStack, stored: Stored) -> Iterator[tuple[str, str]]:

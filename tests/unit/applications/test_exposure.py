@@ -72,6 +72,15 @@ def test_a_key_in_the_compose_file_is_replaced_and_one_command_sets_the_rest(tmp
     assert "secret-known" not in next(tmp_path.glob("artifacts/**/lint*.json")).read_text()
 
 
+def test_a_rewritten_override_file_keeps_the_random_key(tmp_path):
+    init(tmp_path, {"compose.yml": compose(web={**WEB, "environment": {"SECRET_KEY": KNOWN}})})
+    override = tmp_path / "stacks/shop/compose.server.yml"
+    first = override.read_text()
+    override.unlink()
+    done = command(tmp_path, "init", ".")
+    assert "${SECRET_KEY}" in first == override.read_text(), done.stdout
+
+
 def committed(tmp_path, case):
     folder = shutil.copytree(CASES / case, tmp_path / "shop")
     subprocess.run("git init -q && git add .", shell=True, cwd=folder, check=True)
