@@ -29,6 +29,7 @@ from ..module_utils.preflight.context import first_groups, primary_groups, to_wa
 from ..module_utils.records.rollback import MissingReleaseError
 from ..module_utils.release import pins
 from ..module_utils.stackfile.definition import FILE, inventory_variable
+from ..module_utils.stackfile.relative_mounts import NOT_IMPORTED
 from ..module_utils.stackfile.routes import EDGE
 from ..plugin_utils import _compat
 from ..plugin_utils.backup import rehearsal
@@ -219,7 +220,9 @@ class ActionModule(ActionBase):
         try:
             import_choice.ask(self._display, context)
         except CancelledError as cancelled:
-            raise RejectedError(printing.refuse(self, [str(cancelled)])) from None
+            raise RejectedError(
+                printing.refuse(self, rejections(NOT_IMPORTED, [str(cancelled)]))
+            ) from None
         self._ended = flag(values, "preflight_restore")  # a backup brings its own plan
 
     def _protect_projects(self) -> None:
