@@ -47,6 +47,14 @@ class Site(growth.Repository):
         self.runs.append(monsterstack(self.folder, *words, env=env, public=False))
         return self.runs[-1]
 
+    def release(self, *words):
+        """Run a command that must succeed, and return the outcome of this stack's release."""
+        return self.outcome(self.succeed(*words))
+
+    def outcome(self, run):
+        (own,) = (one for one in run.result["releases"] if one["stack"] == self.stack)
+        return own
+
     def init(self, *options):
         """Run `init`, which may end with errors, and add the lab's key and mirror."""
         host = f"ops@{self.node.address}"

@@ -18,7 +18,7 @@ def site(make_site):
     site = make_site(Plain)
     assert site.init().code == 0
     assert site.is_marked()
-    assert site.succeed("deploy").release["private"] is True
+    assert site.release("deploy")["private"] is True
     return site
 
 
@@ -29,7 +29,7 @@ def allow(site, address):
 def test_a_stranger_does_not_see_the_installer_of_wordpress(make_site):
     site = make_site(WordPress)
     assert site.init().code == 0
-    assert site.succeed("deploy").release["private"] is True
+    assert site.release("deploy")["private"] is True
 
     site.assert_private(INSTALLER, f"{INSTALLER}?step=2", "/wp-login.php", "/license.txt")
     assert "WordPress" not in response(site.stranger(), INSTALLER)[1]
@@ -50,7 +50,7 @@ def test_only_the_link_and_a_listed_address_pass(site):
     site.succeed("deploy")
     assert response(site.stranger(), "/", headers={"X-Forwarded-For": str(other)})[0] == 503
     site.edit(site.definition, str(other), str(own))
-    assert site.succeed("deploy").release["private"] is True
+    assert site.release("deploy")["private"] is True
     site.assert_shows("edition-1")
     assert site.link() == link
 
@@ -64,7 +64,7 @@ def test_a_private_site_stays_private_and_keeps_its_key_out_of_the_output(site):
     site.change_nothing("open", "--dry-run")
     site.assert_private()
 
-    assert site.succeed("rollback").release["private"] is True
+    assert site.release("rollback")["private"] is True
     site.assert_private()
     site.assert_shows("edition-1", guest)
 
@@ -84,7 +84,7 @@ def test_an_open_site_stays_open(site, tmp_path):
     older = tmp_path / site.stack
     shutil.copytree(site.folder, older)
     tasks = cluster().stack_tasks(site.stack)
-    opened = site.succeed("open").release
+    opened = site.release("open")
     assert (opened["private"], opened["number"], site.is_marked()) == (False, 2, False)
     assert cluster().stack_tasks(site.stack) == tasks
     site.assert_shows("edition-1")
@@ -93,10 +93,10 @@ def test_an_open_site_stays_open(site, tmp_path):
     site.folder = older
     assert site.is_marked()
     site.publish("edition-2")
-    assert site.succeed("deploy").release["private"] is False
+    assert site.release("deploy")["private"] is False
     site.assert_shows("edition-2")
 
-    assert site.succeed("rollback", "1").release["private"] is False
+    assert site.release("rollback", "1")["private"] is False
     site.assert_shows("edition-1")
 
 
@@ -113,5 +113,5 @@ def test_a_site_with_a_debug_page_is_not_opened(make_site):
 def test_init_public_needs_no_opening(make_site):
     site = make_site(Plain)
     assert (site.init("--public").code, site.is_marked()) == (0, False)
-    assert site.succeed("deploy").release["private"] is False
+    assert site.release("deploy")["private"] is False
     site.assert_shows("edition-1")

@@ -1,7 +1,8 @@
 # The runtime stage of Wagtail's Dockerfile. built.tar.gz has the results of pip and collectstatic.
 ARG REGISTRY=docker.io
 FROM ${REGISTRY}/debian-python:3.13
-RUN useradd --uid 1000 wagtail && install -d -o wagtail -g wagtail /app
+RUN echo wagtail:x:1000:1000::/tmp:/bin/sh >>/etc/passwd && echo wagtail:x:1000: >>/etc/group \
+ && install -d -o wagtail -g wagtail /app
 EXPOSE 8000
 ENV PYTHONUNBUFFERED=1 PORT=8000 PYTHONPATH=/opt/packages
 ADD built.tar.gz /
