@@ -49,7 +49,7 @@ class ActionModule(ControllerAction):
         dry = self._task.check_mode
         try:
             folder, plan, must_pass = self._planned(args, task_vars)
-            files = plan.files
+            files = first_vault.with_moved_secrets(folder, plan.linted, plan.files)
             ignored = project.ignore(folder / ".gitignore", plan.ignored, dry)
             for file, patterns in plan.docker_ignored.items():
                 project.append(file, patterns, dry)
