@@ -21,7 +21,7 @@ from ..plugin_utils.scaffold import private_mark
 from ..plugin_utils.stackfile.selection import entry_of
 
 # A further run gets this run's options, and these would make it more than an opening.
-PLAIN = {"pull": "false", "canary": "false", "values_only": "false", "close": "false"}
+PLAIN: dict[str, Any] = dict.fromkeys(("pull", "canary", "values_only", "close"), "false")
 
 
 class ModuleError(Exception):
@@ -48,7 +48,7 @@ class ActionModule(StackAction):
     def _context(self) -> Context:
         return Context(self._loader, self._templar, self.variables)
 
-    def _read(self, step: str, **options: object) -> dict[str, Any]:
+    def _read(self, step: str, **options: Any) -> dict[str, Any]:
         # With -vvv, Ansible would print the module's output.
         self._task.no_log, was_hidden = True, self._task.no_log
         self._play_context.no_log = True
