@@ -197,6 +197,7 @@ LOGINS = {
     **{f"{n} with trust": (by_origin((n, WRONG), NO, NO), None) for n in (200, 401, 403, 422)},
     **{f"always {n}": (lambda *_, n=n: (n, WRONG), None) for n in (400, 401, 403, 422, 500)},
     "a changing 403": (lambda _request, count: (403, f"<p>Attempt {count}"), None),
+    "a response breaks off": (lambda _request, count: (422, "" if count == 3 else FORM), None),
     "a lockout": (lambda _request, count: (422, WRONG) if count < 3 else (403, "<p>Wait"), None),
 }
 

@@ -136,19 +136,17 @@ class Visit:
         if own.response.status < 400 or own.response.status in (401, 429):
             return
         foreign = self._submit(self._get(login.url), FOREIGN)
-        if not foreign or _outcome(foreign) != _outcome(own):
+        if not foreign or not _is_alike(foreign, own, False):
             return
-        is_fixed = foreign.response.body == own.response.body
+        is_fixed = _is_alike(foreign, own, True)
         for distrust, origin in ((Distrust.SCHEME, f"http://{host}"), (Distrust.HOST, "")):
             other = self._submit(self._get(login.url), origin)
             if not other or other.response.status >= 500:
                 return
-            differs = is_fixed and other.response.body != own.response.body
-            if differs or _outcome(other) != _outcome(own):
+            if not _is_alike(other, own, is_fixed):
                 # A limit on attempts changes the response too, but for every origin.
                 again = self._submit(self._get(login.url), f"https://{host}")
-                repeats = again and (not is_fixed or again.response.body == own.response.body)
-                if again and repeats and _outcome(again) == _outcome(own):
+                if again and _is_alike(again, own, is_fixed):
                     self.form = RefusedForm(login, own.response.status, distrust)
                 return
 
@@ -184,9 +182,16 @@ class Visit:
             waiting += [one for one in list(imported)[:MOST_FILES] if one not in waiting]
 
 
-def _outcome(loaded: Loaded) -> tuple[int, bool]:
-    """Return a submission's status, and whether the form is offered again."""
-    return loaded.response.status, bool(loaded.page.login)
+def _is_alike(one: Loaded, other: Loaded, by_text: bool) -> bool:
+    """Compare two submissions by status, and by text or else by whether the form is offered again.
+
+    A response may break off, so a text is like its own beginning.
+    """
+    if one.response.status != other.response.status:
+        return False
+    shorter, longer = sorted((one.response.body, other.response.body), key=len)
+    has_same_form = bool(one.page.login) == bool(other.page.login)
+    return longer.startswith(shorter) or (has_same_form and not by_text)
 
 
 def path_of(url: str) -> str:
