@@ -14,6 +14,7 @@ from tests.machines import applications, defaults, generated, growth
 from tests.machines.chromium import chromium
 from tests.machines.cluster import cluster, until
 from tests.machines.command import KEPT, monsterstack
+from tests.machines.terminal import in_terminal
 
 HOME = KEPT / "one-server"
 CREDENTIALS = HOME / "credentials"  # projects on one cluster need the same
@@ -46,6 +47,11 @@ class Site(growth.Repository):
     def run(self, *words, env=()):
         self.runs.append(monsterstack(self.folder, *words, env=env, public=False))
         return self.runs[-1]
+
+    def in_terminal(self, *words, answers):
+        """Run a command in a terminal. Return the exit code and the output."""
+        code, output = in_terminal(self.folder, words, answers, 2400)
+        return code, output.replace("\r", "")
 
     def release(self, *words):
         """Run a command that must succeed, and return the outcome of this stack's release."""
@@ -143,7 +149,7 @@ class Generated(Site):
     """The project of `recipe`, with the .env of its developer."""
 
     def create(self):
-        generated.copy(type(self).recipe, self.folder)
+        generated.copy(self.recipe, self.folder)
         values = {"REGISTRY": growth.mirror(), **self.new_values()}
         self.write(".env", "".join(f"{name}={text}\n" for name, text in values.items()))
         self.git("init", "--initial-branch=main")
@@ -154,7 +160,7 @@ class Generated(Site):
 
 
 class Wagtail(Generated):
-    recipe = generated.wagtail
+    recipe = staticmethod(generated.wagtail)
     page_file, page_path = "home/templates/home/welcome_page.html", "/"
     UPLOAD = "media/original_images/laptop-test.png"
 
@@ -190,7 +196,7 @@ class Wagtail(Generated):
 
 
 class Next(Generated):
-    recipe = generated.nextjs
+    recipe = staticmethod(generated.nextjs)
 
     def fill_in(self, browser):
         browser.visit(f"https://{self.domain}/form")
@@ -201,7 +207,7 @@ class Next(Generated):
 
 
 class Rails(Generated):
-    recipe = generated.rails
+    recipe = staticmethod(generated.rails)
 
     def new_values(self):
         return {"RAILS_MASTER_KEY": (self.folder / "config/master.key").read_text()}

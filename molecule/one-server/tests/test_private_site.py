@@ -40,9 +40,9 @@ def test_only_the_link_and_a_listed_address_pass(site):
     link = site.link()
     key = link.rpartition("=")[2]
     site.assert_private("/?monsterstack-key=", f"/?monsterstack-key={key[:-1]}")
-    for wrong in ("", key[:-1]):
-        headers = {"Cookie": f"monsterstack-key={wrong}"}
-        assert response(site.stranger(), "/", headers=headers)[0] == 503
+    for value, status in (("", 503), (key[:-1], 503), (key, 200)):
+        headers = {"Cookie": f"monsterstack-private-{site.stack}={value}"}
+        assert response(site.stranger(), "/", headers=headers)[0] == status
     site.assert_shows("edition-1", site.guest())
 
     own, other = cluster().machines.host_address, cluster().machines.gateway
