@@ -165,7 +165,8 @@ class LocalFiles:
             except (OSError, ValueError) as problem:
                 self.problems.append(str(problem))
                 continue
-            example, offered = example_of(file.path), {}
+            example = example_of(file.path)
+            offered: Written = {}
             with suppress(OSError, ValueError):  # an example need not be valid
                 offered = _values(key, bytes_of(example), file.format) if example else {}
             with suppress(ValueError):  # the stack's reader reports an invalid text in the vault

@@ -111,7 +111,7 @@ class Sources:
 
     def files_of(self, service: str) -> list[str]:
         """Return the env files that a service gets whole or mounts, the one that wins first."""
-        plain, named = self.plain, []
+        plain, named = self.plain, list[object]()
         for path, document in plain.project.documents.items():
             if ("services", service, "env_file") in plain.project.replaced.get(path, ()):
                 named = []

@@ -2,6 +2,7 @@
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import values_only
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
@@ -187,6 +188,30 @@ def test_a_removal_from_the_override_file_needs_a_whole_release(tmp_path):
     after.follow(before)
     assert after.needs_whole_release({})
     assert not after.needs_whole_release({".env": "A=new\n"})
+
+
+def test_a_release_of_values_alone_carries_the_value_of_a_deleted_line(tmp_path):
+    recorded = opened(tmp_path, server=overriding("web")).plain.read.document
+    today = opened(tmp_path, "A=new\n").plain
+    released = values_only.applied(recorded, today.read.document, today.trace()[1].places)
+    assert released["services"]["web"]["environment"] == {"A": "new"}
+
+
+def test_a_stack_file_without_a_dialect_is_judged_too(tmp_path):
+    (folder := tmp_path / "stacks/shop").mkdir(parents=True)
+    (folder / "stack.yml").write_text(
+        "services:\n  web: {image: a, env_file: .env}\n"
+        "  worker: {image: a, env_file: .env, environment: [A=old, B=own]}\n"
+    )
+    own = {"stacks/shop/.env": "A=old\nB=old\n"}
+
+    def render(texts):
+        return plain_stacks.read(folder, Definition(), {}, "", Stored.of(folder, own | texts))
+
+    values = Values("shop", Stored.of(folder, own), {}, render)
+    assert values.set({"B": "new"}, "").texts
+    with pytest.raises(UnreachedError, match=r"stacks/shop/stack\.yml:3 sets A for worker"):
+        values.set({"A": "new"}, "")
 
 
 BESIDE = "services:\n  web:\n    environment:\n      - A=1\n      - B=2\n    user: x\n"
