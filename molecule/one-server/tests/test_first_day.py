@@ -59,10 +59,7 @@ def test_wagtail_behind_its_own_nginx_needs_one_round_of_corrections(make_site):
     assert "Django's debug page" in output
     assert "refuses a browser's Origin" in output
     assert "DEBUG" not in response(site.stranger(), "/no-such-page/")[1]
-    correct(site, output)
 
-
-def correct(site, output):
     advice = re.search(r"(/\S+):(\d+): .* Write `(.*)`\. \[route-scheme\]", output)
     lines = Path(advice[1]).read_text().splitlines()
     lines[int(advice[2]) - 1] = advice[3]
