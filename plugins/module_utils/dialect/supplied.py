@@ -11,6 +11,7 @@ from typing import Any
 
 from ..stackfile import go_templates
 from ..stackfile.dotenv import DotEnv, Filler, read_dotenv
+from ..stackfile.dotenv import entries as dotenv_entries
 from ..stackfile.schema import as_mapping, pairs
 from .includes import Project
 
@@ -131,8 +132,9 @@ def trace(
                 filled = _Filled(f"${{{name}}}" if value is None else str(value), values)
                 entries.setdefault(name, []).append(filled)
                 texts.append((key, filled))
-    lines = (line for line in dotenv.splitlines() if "$" in line and line.lstrip()[0] != "#")
-    every = [filled for _key, filled in texts] + [_Filled(line, values) for line in lines]
+    every = [filled for _key, filled in texts] + [
+        _Filled(one, values) for one in _templates(dotenv)
+    ]
     variables = Variables(
         used=sorted({name for filled in every for name in filled.used}.difference(own)),
         unset=sorted({name for filled in every for name in filled.unset}.difference(own)),
@@ -156,6 +158,14 @@ def trace(
                 outside += [name] if filled.used.difference(own) else []
         supplied.entries[service] = sorted(set(outside))
     return variables, supplied
+
+
+def _templates(dotenv: str) -> Iterator[str]:
+    """Yield the values of .env that have variables. In a literal one, `$` is part of a secret."""
+    with suppress(ValueError):  # the stack file's reader reports it
+        for entry in dotenv_entries(dotenv):
+            if entry.value and "$" in entry.value and not entry.is_literal:
+                yield entry.value
 
 
 def known_values(project: Project, values: Mapping[str, str]) -> Mapping[str, str]:

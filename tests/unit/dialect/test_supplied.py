@@ -132,3 +132,14 @@ def test_a_rendered_template_shows_only_literal_environment_values():
         "command": ["run", "********"],
         "environment": {"A": "plain", "B": "********"},
     }
+
+
+@pytest.mark.parametrize(
+    "dotenv",
+    ["KEY='a$SecretTail'", 'KEY="a\\$SecretTail"', "# monsterstack: literal ; KEY=a$SecretTail"],
+)
+def test_a_secret_with_a_dollar_leaves_no_piece_among_the_variables(tmp_path, dotenv):
+    document = read(tmp_path, env("${KEY}"), dotenv)[0]
+    del document["services"]
+    assert "KEY" in str(document)
+    assert "SecretTail" not in str(document)
