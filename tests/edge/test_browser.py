@@ -114,6 +114,7 @@ def site_of(respond):
             self.send_header("Content-Type", "text/html" if "<" in text else "text/javascript")
             self.send_header("Location", text) if status == 302 else None
             self.send_header("Set-Cookie", "token=1")
+            self.send_header("Content-Length", str(len(text.encode())))
             self.end_headers()
             self.wfile.write(text.encode())
 
@@ -166,6 +167,15 @@ SITES = {
     ),
     "a fallback sends the page for a script": (script("<!doctype html>"), ["a page in its place"]),
     "no page": ({}, ["^warning .*saw no page"]),
+    "a redirect to another site": (
+        {"/": (302, "/login"), "/login": (302, "https://docs.acme.example/login?token=1")},
+        ["^warning .*saw no page.* a redirect to docs.acme.example. .*`expect: 302`"],
+    ),
+    "an empty page": ({"/": (200, "")}, ["^warning .*saw no page.* an empty page"]),
+    "a link to another site": (
+        {"/": (200, '<a href="/a">'), "/a": (302, "https://b.example/")},
+        [],
+    ),
     "only 400": ({"/": (400, "<p>no")}, ["^error .*responds with 400"]),
     "a linked page has no service behind the proxy": (
         {"/": (200, '<a href="/admin/">'), "/admin/": (502, "<p>nginx")},

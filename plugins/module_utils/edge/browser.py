@@ -90,6 +90,7 @@ class Browser(Observer):
             failure = _run(reading, replace(route, host=accepted[0]).url)
             pages = [*pages, *reading.visit.pages]
             break
+        result = replace(result, blank=reading.visit.blank)
         found += [*reading.findings(), *self._unserved(reading, snapshot), *failure]
         is_public = not (route.is_guarded or (route.has_login and result.guarded))
         return _with_debug_page(result, stack.variables, pages) if is_public else result

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -40,6 +41,12 @@ class Loaded:
         return "html" in self.response.headers.get("content-type", "").lower()
 
     @property
+    def is_empty(self) -> bool:
+        """Only some types are read, so for the others the announced length decides."""
+        is_unread = not self.is_html and self.response.headers.get("content-length") != "0"
+        return not (is_unread or self.response.body.strip())
+
+    @property
     def page(self) -> Page:
         return Page(self.url, self.response.body if self.is_html else b"")
 
@@ -62,11 +69,17 @@ class Visit:
     missing: dict[str, tuple[str, int]] = field(default_factory=dict)  # kind and status, by URL
     texts: dict[str, str] = field(default_factory=dict)  # scripts and styles, by URL
     form: RefusedForm | None = None
+    blank: str = ""  # what the route responds with in place of a page
+    _left_for: str = ""  # the host outside the routes that a redirect has led to
     _cookies: dict[str, dict[str, str]] = field(default_factory=dict)
 
     def run(self, url: str) -> None:
         """Raises TimeoutError after the deadline, and what `send` raises."""
         first = self._open(url)
+        if self._left_for:
+            self.blank = f"a redirect to {self._left_for}"
+        elif first and first.response.status == 200 and first.is_empty:
+            self.blank = "an empty page"
         if not first or first.response.status >= 500:
             return
         shown = [first.page]
@@ -105,6 +118,8 @@ class Visit:
         """Follow redirects while they stay on the routes."""
         for _hop in range(MOST_REDIRECTS):
             response = self._request(url, {"Accept": accepted})
+            if not (response or self._route(url)):
+                self._left_for = _host_of(url)
             if not response or not response.location:
                 return Loaded(url, response) if response else None
             try:
@@ -192,6 +207,12 @@ def _is_alike(one: Loaded, other: Loaded, by_text: bool) -> bool:
     shorter, longer = sorted((one.response.body, other.response.body), key=len)
     has_same_form = bool(one.page.login) == bool(other.page.login)
     return longer.startswith(shorter) or (has_same_form and not by_text)
+
+
+def _host_of(url: str) -> str:
+    """Return a URL's host if it is safe to print, or ""."""
+    found = re.match(r"https?://([\w.-]{1,253})(?:[:/?#]|$)", url, re.ASCII)
+    return found[1] if found else ""
 
 
 def path_of(url: str) -> str:

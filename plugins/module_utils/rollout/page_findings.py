@@ -14,13 +14,13 @@ from .route_verdict import EXPECT
 
 CHECK = "route-browser"  # listed in model/check_names.py
 HEADING = "A browser meets these problems, which fail no release:"
-NO_PAGE = "the check saw no page, because each route responds with 404"
+NO_PAGE = "the check saw no page, because each route responds with {}"
 
 
 def with_whole_site(
     results: Sequence[RouteResult], routes: Iterable[Route], is_first: bool
 ) -> list[RouteResult]:
-    """Return the judged results of a site that may respond only with 400, or only with 404.
+    """Return the judged results of a site that may respond only with 400, or with no page.
 
     One such route beside a page is ordinary: an API or a socket has nothing at its root.
     """
@@ -31,10 +31,14 @@ def with_whole_site(
         return list(results)
     if statuses == {400} and is_first:
         return [_rejected(result) for result in results]
-    if statuses != {404} or any(result.effect is not Effect.NONE for result in results):
+    blanks = ["404" if result.status == 404 else result.blank for result in results]
+    if not (blanks and all(blanks)) or any(one.effect is not Effect.NONE for one in results):
         return list(results)
-    remedy = f"Check that the image has the site's files. {EXPECT.format(status=404)}"
-    finding = warning(results[0].url, NO_PAGE, remedy, CHECK).to_json()
+    status = results[0].status
+    remedy = "Check that the image has the site's files, and that its settings have this address."
+    remedy += f" {EXPECT.format(status=status)}" if status >= 300 else ""
+    problem = NO_PAGE.format(" or ".join(dict.fromkeys(blanks)))
+    finding = warning(results[0].url, problem, remedy, CHECK).to_json()
     return [replace(results[0], findings=[*results[0].findings, finding]), *results[1:]]
 
 

@@ -82,5 +82,6 @@ class RouteResult:
     host_remedy: str = ""
     debug_remedy: str = ""
     findings: list[dict[str, str]] = field(default_factory=list)  # from Finding.to_json
+    blank: str = ""  # what a browser gets in place of a page, such as "an empty page"
     effect: Effect = Effect.NONE
     message: str = ""
