@@ -304,6 +304,7 @@ commands:
   node_replace.yml: {name: node replace, required: [node], asks: true, explains: {stack: releases only this stack; by default all}}
   releases.yml: {reads: true}
   link.yml: {reads: true}
+  open.yml: {asks_later: true}
   lint.yml: {reads: true}
   probe.yml: {reads: true}
   status.yml: {reads: true}

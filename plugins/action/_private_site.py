@@ -22,6 +22,10 @@ from ..plugin_utils.stackfile.selection import entry_of
 
 # A further run gets this run's options, and these would make it more than an opening.
 PLAIN: dict[str, Any] = dict.fromkeys(("pull", "canary", "values_only", "close"), "false")
+UNCHECKED = (
+    "The checks find nothing. They cannot see an unfinished installer, a default login such as "
+    "admin/admin, or a key in the code: finish or replace those first."
+)
 
 
 class ModuleError(Exception):
@@ -80,10 +84,9 @@ class ActionModule(StackAction):
         self._print_links(self._read("link")["links"])
         entry = entry_of(self._stack, self._templar)
         is_clean = self._task.args.get("is_clean") and entry.name == entry.folder
-        question = "Once you have tried it, and set up its first user: open it to everybody?"
         if not (is_clean and further_run.is_possible()):
             return {}
-        if not questions.is_confirmed(self._display, question):
+        if not questions.is_confirmed(self._display, f"{UNCHECKED}\nOpen it to everybody?"):
             return {}
         typed = self.variables["hostvars"]["localhost"]["preflight_command_line"]["typed"]
         show = partial(printing.say, self._display, quoted=True)
@@ -106,6 +109,9 @@ class ActionModule(StackAction):
         seen = map(Finding.from_json, site["problems"])
         if lines := opening.obstacles(stack, seen, skip_checks(self._templar, self.variables)):
             return printing.refuse(self, lines)
+        printing.say(self._display, UNCHECKED)
+        if not self._task.check_mode and questions.is_declined(self._display, "Open the site?"):
+            raise ValueError(f"The site of {self._stack} stays private.")
         return {"releases": True}
 
     def _unmark(self) -> dict[str, Any]:

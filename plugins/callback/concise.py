@@ -47,7 +47,7 @@ from ..plugin_utils.runtime import left_out
 COUNTERS = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
 # These actions run as a manager for its variables, but write only the project's files.
 ON_CONTROLLER = ("_project_add", "_project_backups", "_project_staging", "_credentials_export")
-BRIEF_PLAYBOOKS = ("deploy.yml", "rolling_update.yml", "rollback.yml")
+BRIEF_PLAYBOOKS = ("deploy.yml", "rolling_update.yml", "rollback.yml", "open.yml")
 
 
 class Concise(heartbeat.CallbackModule):

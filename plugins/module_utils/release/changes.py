@@ -189,11 +189,11 @@ def lines(entries: Mapping[str, ServiceChange]) -> list[str]:
 
 
 def is_ordinary(entry: ServiceChange) -> bool:
-    """Return whether a service stays as it is, or gets only another image or other values."""
+    """Return whether a service stays as it is, or gets only another image, values or gate."""
     reasons = set(entry.get("reasons", ()))
     if entry["action"] != "changed" or not reasons:
         return entry["action"] == "unchanged"
-    has_only_values = all(name.startswith(VALUES) for name in entry["changes"])
+    has_only_values = all(name.startswith((*VALUES, GATE)) for name in entry["changes"])
     return reasons <= {"image", "config"} and has_only_values and not entry.get("by_hand")
 
 
