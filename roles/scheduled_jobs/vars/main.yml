@@ -41,6 +41,7 @@ __scheduled_jobs_sources:
   - model/node_names.py
   - model/passwords.py
   - model/placement.py
+  - model/private_site.py
   - model/redaction.py
   - model/references.py
   - model/replaced.py

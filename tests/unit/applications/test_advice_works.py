@@ -40,11 +40,12 @@ def test_a_read_only_mount_from_the_home_folder_is_dropped_without_a_finding(tmp
 
 
 def test_init_names_the_settings_that_only_the_user_knows(tmp_path):
-    text = " ".join(Site(tmp_path, "required-setting-unnamed").plan.lines)
+    plan = Site(tmp_path, "required-setting-unnamed").plan
+    text = " ".join([*plan.lines, *(finding.problem for finding in plan.predicted)])
     assert re.findall(r"SESSION_PASSWORD|\w+_URL|Tq4x", text) == [
         "PANTRY_URL",
-        "SESSION_PASSWORD",
         "DATABASE_URL",
+        "SESSION_PASSWORD",
     ]
 
 

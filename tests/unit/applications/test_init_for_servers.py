@@ -164,7 +164,7 @@ ADDRESSES = [
     ("ALLOWED_HOSTS", ".localhost,web", "new.test,.localhost,web", False),
     ("CORS_ORIGINS", '["http://localhost"]', '["https://new.test","http://localhost"]', False),
     ("ALLOWED_HOSTS", "*,localhost", None, False),
-    ("DATABASE_URL", "postgres://a:b@localhost/c", None, False),
+    ("DATABASE_URL", "postgres://a@localhost/c", None, False),
     ("INTERNAL_URL", "http://localhost:8000", None, False),
     ("SMTP_HOST", "localhost", None, False),
     ("OLLAMA_BASE_URL", "http://localhost:11434", None, True),

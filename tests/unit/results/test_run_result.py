@@ -127,6 +127,7 @@ def test_the_result_document_has_the_run_its_releases_and_its_probes() -> None:
                 },
                 "put_back": None,
                 "routes": [],
+                "private": False,
             }
         ],
         "probes": [

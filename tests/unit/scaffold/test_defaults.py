@@ -11,10 +11,10 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import
 from tests.unit.applications.test_init_for_servers import WEB, Site, compose
 
 
-def test_init_writes_three_keys_and_recognises_its_project(tmp_path):
+def test_init_writes_four_keys_and_recognises_its_project(tmp_path):
     site = Site(tmp_path, {"compose.yml": compose(web=WEB)})
     written = yaml.safe_load((site.home / "definition.yml").read_text())["stack_definition"]
-    assert list(written) == ["dialect", "files", "routes"]
+    assert list(written) == ["dialect", "files", "private", "routes"]
     assert list(site.route) == ["host", "service", "port"]
     assert compose_project.existing_stack(tmp_path) == "blog"
 
