@@ -139,6 +139,7 @@ class ActionModule(StackAction):
         faults = unjudged.route_faults(decode(RouteResult, route) for route in outcome.routes)
         return {
             **({"route_faults": faults} if faults else {}),
+            **({"debug_page": True} if outcome.hides_debug_page else {}),
             **release_source.record_options(request.config, self._comparison, self.variables),
             **({"job_images": jobs} if jobs else {}),
             "stack": outcome.stack,

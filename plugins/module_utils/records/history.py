@@ -318,8 +318,8 @@ def make_record(
     """Return a record of what runs or, if the release did not converge, of what it tried to run.
 
     `given` has tag, verdict, who, when, secrets, scale, tag_from, job_images, commit, given_sha256
-    (of the file's text), source, variables (the names of the changed ones), route_faults and
-    adopted (actual names of secrets and configs by generated name).
+    (of the file's text), source, variables (the names of the changed ones), route_faults,
+    debug_page and adopted (actual names of secrets and configs by generated name).
     A missing `document` and None values in `given` are taken from `before`."""
     before = before or {}
     tag, secrets, scale = given["tag"], given["secrets"], given.get("scale")
@@ -340,7 +340,7 @@ def make_record(
     return {
         # Only a release from a git checkout has this key.
         **({"commit": commit} if commit else {}),
-        **{key: given[key] for key in ("source", "variables") if given.get(key)},
+        **{key: given[key] for key in ("source", "variables", "debug_page") if given.get(key)},
         # Only a release with a route that did not respond well has this key.
         **({ROUTE_FAULTS: dict(given[ROUTE_FAULTS])} if given.get(ROUTE_FAULTS) else {}),
         # Only a stack with jobs before its releases has this key.

@@ -72,6 +72,7 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
         given_sha256=params["given_sha256"],
         job_images=params.get("job_images"),
         route_faults=params.get("route_faults"),
+        debug_page=params.get("debug_page"),
         commit=params.get("commit"),
         source=params.get("source"),
         variables=params.get("variables"),

@@ -97,6 +97,12 @@ class ReleaseOutcome:
     def good(self) -> bool:
         return self.verdict is Verdict.CONVERGED
 
+    @property
+    def hides_debug_page(self) -> bool:
+        """Whether the release has a debug page that its failure or its gate keeps from clients."""
+        has_page = any(route.get("debug_page") for route in self.routes)
+        return has_page and (self.private or not self.good)
+
     @classmethod
     def of(cls, plan: ReleasePlan, comparison: Comparison, results: TaskResults) -> ReleaseOutcome:
         """Return the outcome of a release, from only those results that the plan asked for."""

@@ -18,13 +18,15 @@ from ...module_utils.engine.manager_tools import Tools
 from ...module_utils.images import configs as image_configs
 from ...module_utils.lint import cluster as cluster_lint
 from ...module_utils.lint import database_images, hidden_code
+from ...module_utils.model import private_site
 from ...module_utils.model.codec import decode
 from ...module_utils.model.references import REFERENCE
 from ...module_utils.records import pipelines
 from ...module_utils.release import changes, database_move, move_record, outage, values_only
 from ...module_utils.release.comparison import Comparison
-from ...module_utils.release.config import Purpose, ReleaseRequest
+from ...module_utils.release.config import Purpose, ReleaseRequest, StackConfig
 from ...module_utils.release.plan import Inspect, LintResult, ReleasePlan, file_head, lint_options
+from ...module_utils.rollout.route_verdict import ACCEPT, DEBUG_RULE
 from ...module_utils.stackfile import compose
 from ...module_utils.stackfile.compose_values import ComposeError
 from ...module_utils.stackfile.gate import Consent
@@ -74,7 +76,9 @@ class Planner:
             self._expect_file(text)
         elif earlier:
             # `plan` asks the manager again, and reports the problem.
-            with suppress(KeyError, EngineError, ComposeError, comparison.NoRecordError):
+            with suppress(
+                KeyError, EngineError, ComposeError, RejectedError, comparison.NoRecordError
+            ):
                 options, _lines = _comparison_options(earlier, self._request, text)
                 self._expect_file(options.compose_text or "")
 
@@ -193,6 +197,17 @@ def _reject_unchecked_changes(stack: str, compared: Comparison) -> None:
         raise RejectedError("\n".join(lines))
 
 
+def _reject_debug_page(config: StackConfig, recorded: Mapping[str, Any]) -> None:
+    """Keep a rollback from publishing a debug page for the first time. Raises RejectedError."""
+    is_accepted = DEBUG_RULE in (config.lint_rules.get("ignore") or ())
+    is_public = not private_site.is_private(recorded["redeployable"])
+    if recorded["release"].get("debug_page") and is_public and not is_accepted:
+        raise RejectedError(
+            f"Release {config.recorded} of {config.name} shows a debug page, and the site is open. "
+            f"Choose another release. {ACCEPT}"
+        )
+
+
 def _usual_requests(request: ReleaseRequest) -> list[str]:
     """Return what the comparison and the lint read of any stack."""
     mine, get = stack_filter(request.config.name), observation.request
@@ -225,6 +240,8 @@ def _comparison_options(
         current = request.state.current
         number = current.number if current and config.values_only else config.recorded
         recorded = comparison.read(engine, {"stack": stack, "release": number, **today})
+        if config.recorded:
+            _reject_debug_page(config, recorded)
         body = recorded["redeployable_text"]
         if places := config.values_only:
             document = values_only.applied(recorded["redeployable"], compose.load(text), places)

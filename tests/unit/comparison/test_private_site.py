@@ -25,6 +25,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release import 
     jobs,
     spec_diff,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release.config import (
+    ReleaseRequest,
+    StackConfig,
+    StackState,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     compose,
     databases,
@@ -40,6 +45,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.gate 
     Privacy,
     decided,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import planner
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.documents import (
     complete_stack,
@@ -76,6 +82,8 @@ def test_the_state_after_a_release(running, given, is_marked, consent, restores,
 class Shop(releases.Swarm):
     """Its releases get the link's key at the last moment, as real ones do."""
 
+    has_debug_page = False
+
     def compare(self, text, **options):
         values = plain_stacks.values_of(releases.PROJECT / "stacks/edge", Definition(), {})
         edge = asdict(relay.Edge.of(values, True))
@@ -102,6 +110,7 @@ class Shop(releases.Swarm):
         self.services = [{"ID": k, "Version": {"Index": 1}, "Spec": v} for k, v in specs.items()]
         number, running = len(self.configs) + 1, history.running_state(self.services, "shop")
         about = {"tag": "1", "verdict": "converged", "who": "", "when": "", "secrets": []}
+        about["debug_page"] = self.has_debug_page
         record = history.make_record(number, "shop", running, found.compose, None, **about)
         self.store(f"release{number}", json.dumps(record).encode(), {RELEASE_LABEL: ""})
         return found
@@ -179,3 +188,22 @@ def test_a_failed_opening_returns_to_the_private_site(shop):
     failed = shop.deploy(consent=Consent.OPEN)
     params = {"stack": "shop", "release": 1, "gate_before": failed.gate_before}
     assert Gate.of_file(compose.load(comparison.read(shop, params)["handed_over"])) == OLD_LIST
+
+
+@with_docker
+def test_no_rollback_publishes_a_debug_page_that_was_private():
+    def roll_back(number, **config):
+        request = ReleaseRequest(StackConfig("shop", "1", recorded=number, **config), StackState())
+        return planner._comparison_options(shop, request, "")[0].compose_text
+
+    shop = Shop()
+    shop.has_debug_page = True
+    shop.deploy(is_marked=True)
+    shop.has_debug_page = False
+    shop.deploy("2")
+    assert "web:1" in roll_back(1)
+    shop.deploy("2", consent=Consent.OPEN)
+    with pytest.raises(planner.RejectedError, match="Release 1 of shop shows a debug page"):
+        roll_back(1)
+    assert "web:2" in roll_back(2)
+    assert "web:1" in roll_back(1, lint_rules={"ignore": {"route-debugger": "a demo"}})

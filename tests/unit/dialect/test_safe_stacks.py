@@ -100,7 +100,9 @@ def test_a_release_publishes_no_loopback_port(entries, published):
     deployed = stack_client.normalised(cluster.docker, found.text)[0]["services"]["cache"]
     assert [port["published"] for port in deployed.get("ports", ())] == published
     assert found.client_warnings == []
-    notices = [f"{one['where']}: {one['problem']}" for one in found.port_findings]
+    options = comparison.Options("shop", compose.dump(given))
+    findings = comparison.compare(cluster, options, cluster.docker)[0].port_findings
+    notices = [f"{one['where']}: {one['problem']}" for one in findings]
     assert any("cache:" in line and "127.0.0." in line for line in notices)
     cluster.record(found.compose)
     assert not cluster.compare(given).deploy_needed
