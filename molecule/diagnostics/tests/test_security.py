@@ -12,6 +12,10 @@ from tests.machines.walls import DATA_PORT, PAGE, REGISTRY, SSH, arriving, as_co
 pytestmark = [pytest.mark.machines, pytest.mark.scenario("sight")]
 
 CIS_ROW = re.compile(r"^\| ([\d., -]+) \| .*? \| (pass|fail|exception|not here) \|", re.MULTILINE)
+EXCEPTIONS = (
+    *("2.1", "2.2", "2.5", "2.9", "2.12", "2.13", "2.15", "2.16", "4.1", "4.5", "4.6, 5.27"),
+    *("5.2", "5.14", "5.15", "5.29", "7.1", "7.2", "7.3", "7.5"),
+)
 
 
 @pytest.mark.scenario("firewall")
@@ -84,9 +88,10 @@ def test_the_benchmark_passes_and_the_document_says_the_same(tmp_path):
     run, table = audit(tmp_path, "-vvv")
     assert run.code == 0, table
     results = dict(CIS_ROW.findall(table))
-    assert len(results) > 40
-    assert "fail" not in results.values()
-    assert results == dict(CIS_ROW.findall((PROJECT / "docs/security.md").read_text()))
+    others = {number: result for number, result in results.items() if result != "pass"}
+    assert others == dict.fromkeys(EXCEPTIONS, "exception")
+    counted = f"{len(results) - len(others)} of the table's {len(results)} rows pass"
+    assert counted in (PROJECT / "docs/security.md").read_text()
     assert_no_secret(run.output, "the output of audit.yml -vvv")
 
 
