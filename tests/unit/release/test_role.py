@@ -36,6 +36,8 @@ PLAN = {
 }
 LAST = {
     "jobs_again": ["count"],
+    "release": {"number": 1},
+    "redeployable": {"services": {"web": {"image": "web:1"}}},
     "redeployable_text": '{"services": {"web": {"image": "web:1"}}}\n',
     "handed_over": '{"services": {"web": {"image": "web:1"}}}\n',
     "seconds_needed": 400,
