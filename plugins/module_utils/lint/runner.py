@@ -57,7 +57,7 @@ from .writers import check_writers
 # The keys of `lint` in definition.yml, which are options of the module too.
 WISHES = ("strict", "errors", "ignore")
 # These former rules get no suggestion, because ignoring a similar name could turn a guard off.
-_DELETED = ("route-tls", "route-scheme", "database-tables", "network-external", "secret-empty")
+_DELETED = ("route-tls", "database-tables", "network-external", "secret-empty")
 # The options of the module stack_lint and its action, apart from the engine's address.
 SPEC: dict[str, Any] = {
     "stack": {"type": "str", "required": True},

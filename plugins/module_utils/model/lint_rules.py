@@ -154,7 +154,9 @@ RULES: dict[str, Rule] = {
     "route-address": _guess(
         "with `dialect: compose`, localhost or a placeholder as the site's own address"
     ),
-    "route-scheme": _warning("your own nginx or Caddy replaces the edge's `X-Forwarded-Proto`"),
+    "route-scheme": _warning(
+        "your own nginx or Caddy expects TLS or another name, or replaces `X-Forwarded-Proto`"
+    ),
     "label-unused": _notice("a label for the stack `edge` or `monitoring` that it never acts on"),
     # Data
     "database-start-first": _barrier("`start-first` for a database: two servers on one volume"),

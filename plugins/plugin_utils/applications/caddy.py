@@ -6,8 +6,10 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
+from .proxy_entrances import CaddyAddress, CaddyCommand, CaddySites
 from .proxy_files import ContainerFiles, Text
 from .proxy_settings import (
     FORWARDING,
@@ -33,7 +35,8 @@ def settings(files: ContainerFiles) -> Settings | None:
     """Return the settings, or None if neither the command nor the project has any."""
     command = files.service.command
     if found := re.search(r"\bcaddy reverse-proxy\b(.*)", command):
-        return _of_command(found[1].replace("=", " ").split())
+        place = files.application.place(files.service, "command")
+        return _of_command(found[1].replace("=", " ").split(), place)
     given = re.search(r"\bcaddy .*(?:--config|-c)[= ](\S+)", command)
     path = posixpath.join(files.service.built.folder, given[1]) if given else _FILE
     if not (text := files.text(path)):
@@ -42,17 +45,23 @@ def settings(files: ContainerFiles) -> Settings | None:
     sites = reader.expanded(reader.parsed(text), 0)
     options = sites.pop(0).block if sites and not sites[0].name else []
     if sites and not sites[0].block:  # the only site needs no braces
-        sites = [Directive(sites[0].name, sites[0].words, sites[0].place, sites[1:])]
+        sites = [replace(sites[0], block=sites[1:])]
     is_stock = not command or ("caddy run" in command and ".sh" not in command)
     result = Settings(does_more=reader.has_gaps or files.is_foreign(path) or not is_stock)
     trusts = any(one.name == "trusted_proxies" for one in walk(options))
     for site in sites:
         addresses = " ".join([site.name, *site.words]).replace(",", " ").split()
         _add_site(result, addresses, site.block, trusts)
+    ports = ["".join(one.words) for one in options if one.name == "http_port"]
+    result.entrances = CaddySites(
+        [address for site in sites for address in reader.addresses(site)],
+        int(next(filter(str.isdecimal, ports), 80)),
+        reader.has_gaps,
+    )
     return result
 
 
-def _of_command(words: Sequence[str]) -> Settings:
+def _of_command(words: Sequence[str], place: str) -> Settings:
     result, option = Settings(), ""
     addresses = []
     for word in words:
@@ -64,6 +73,9 @@ def _of_command(words: Sequence[str]) -> Settings:
         elif option in ("--from", "-f"):
             addresses.append(word)
     _add_addresses(result, addresses or ["localhost"])
+    text = addresses[-1] if addresses else "localhost"
+    address = CaddyAddress(text, text, text, Directive(text, [], place), place)
+    result.entrances = CaddyCommand(CaddySites([address]), place)
     return result
 
 
@@ -74,11 +86,21 @@ class _Reader:
         self.files, self.folder, self.has_gaps = files, folder, False
         self.snippets: dict[str, list[Directive]] = {}
 
-    def parsed(self, text: Text) -> list[Directive]:
+    def _filled(self, text: str) -> str:
         values = {**self.files.service.built.variables, **self.files.service.environment}
         # A site whose address is an unset variable stays a site.
-        content = _VARIABLE.sub(lambda one: values.get(one[1]) or one[2] or "unset", text.content)
-        text = Text(f"{content}\n", text.file, text.first_line)
+        return _VARIABLE.sub(lambda one: values.get(one[1]) or one[2] or "unset", text)
+
+    def addresses(self, site: Directive) -> Iterator[CaddyAddress]:
+        for place, line in site.lines.items():
+            for word in re.findall(r"[^\s,]+", re.sub(r"(?:^|\s)(?:#|\{(?!\S)).*", "", line)):
+                for text in self._filled(word).replace(",", " ").split():
+                    yield CaddyAddress(text.strip('"'), word, line, site, place)
+
+    def parsed(self, text: Text) -> list[Directive]:
+        numbered = enumerate(text.content.split("\n"), text.first_line)
+        written = {f"{text.file}:{number}": line.strip() for number, line in numbered}
+        text = Text(f"{self._filled(text.content)}\n", text.file, text.first_line)
         blocks: list[list[Directive]] = [[]]
         line: Directive | None = None
         for token in _TOKEN.finditer(text.content):
@@ -92,12 +114,13 @@ class _Reader:
                 blocks, line = blocks[:-1] or blocks, None
             elif word == "\n":
                 line = line if line and [line.name, *line.words][-1].endswith(",") else None
-            elif word.startswith("#"):
-                continue
-            elif line:
-                line.words.append(word.strip('"`'))
-            else:
-                blocks[-1].append(line := Directive(word, [], text.place(token.start())))
+            elif not word.startswith("#"):
+                place = text.place(token.start())
+                if line:
+                    line.words.append(word.strip('"`'))
+                else:
+                    blocks[-1].append(line := Directive(word, [], place))
+                line.lines[place] = written.get(place, "")
         self.has_gaps |= len(blocks) > 1
         return blocks[0]
 
@@ -112,8 +135,7 @@ class _Reader:
                 imported = self._imported(one.words[0]) if depth < MOST_DEPTH else []
                 result += self.expanded(imported, depth + 1)
             else:
-                block = self.expanded(one.block, depth)
-                result.append(Directive(one.name, one.words, one.place, block))
+                result.append(replace(one, block=self.expanded(one.block, depth)))
         return result
 
     def _imported(self, name: str) -> list[Directive]:

@@ -8,6 +8,7 @@ import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
+from .proxy_entrances import NginxServer, NginxServers
 from .proxy_files import ContainerFiles, Text
 from .proxy_settings import (
     FORWARDING,
@@ -55,8 +56,10 @@ def settings(files: ContainerFiles) -> Settings | None:
         one.words[0]: [to.words[0] for to in _named(one.block, "server") if "down" not in to.words]
         for one in _named(http, "upstream")
     }
-    for server in (one for one in http if one.name == "server"):
-        _add_server(result, server, groups, _header_lines(http, []))
+    servers = [one for one in http if one.name == "server"]
+    result.entrances = NginxServers(
+        [_add_server(result, one, groups, _header_lines(http, [])) for one in servers]
+    )
     rest = [one for one in (*directives, *http) if one.name not in ("http", "server")]
     result.does_more |= not all(map(_is_neutral, rest))
     return result
@@ -140,7 +143,7 @@ def _add_server(
     server: Directive,
     groups: Mapping[str, Sequence[str]],
     inherited: Sequence[Directive],
-) -> None:
+) -> NginxServer:
     listens = [one.words for one in _named(server.block, "listen")] or [["80"]]
     plain = [words[0].rpartition(":")[2] for words in listens if not {"ssl", "quic"} & {*words}]
     result.ports += [int(port) for port in plain if port.isdecimal()]
@@ -148,17 +151,19 @@ def _add_server(
     result.tls |= len(plain) < len(listens) or bool(redirects)
     values = {one.words[0][1:]: one.words[-1] for one in _named([*walk(server.block)], "set")}
     passes = list(_passes(server.block, "", inherited))
-    for directive, path, headers in passes:
+    for directive, path, _headers in passes:
         address = _filled(directive.words[0], values)
         group = re.sub(r"^\w+://|[/$].*", "", address)
         for member in groups.get(group) or [group]:
             result.add_pass(address.replace(group, member, 1), path == "/")
-        # Requests from the edge never reach a server that has only TLS.
-        result.lost_schemes += _lost_schemes(directive, headers) if plain else ()
+    lost = [one for line, _path, headers in passes for one in _lost_schemes(line, headers)]
+    # Requests from the edge never reach a server that has only TLS.
+    result.lost_schemes += lost if plain else ()
     has_root = any(path == "/" for _directive, path, _headers in passes)
     is_whole = has_root if passes else bool(redirects or _named(server.block, "return"))
     is_plain = all(_is_plain(one, "/", bool(passes)) for one in server.block)
     result.does_more |= not (is_whole and is_plain)
+    return NginxServer(server, lost)
 
 
 def _header_lines(block: Sequence[Directive], outer: Sequence[Directive]) -> Sequence[Directive]:

@@ -13,7 +13,7 @@ from . import caddy, nginx
 from .kinds import is_console
 from .model import Application, Service, Target
 from .proxy_files import ContainerFiles
-from .proxy_settings import LostScheme, Settings
+from .proxy_settings import Entrances, LostScheme, Settings
 from .sources import mounted_texts
 
 PROXIES = re.compile(r"nginx(?:-unprivileged|-proxy)?|openresty|caddy|traefik|haproxy|httpd")
@@ -37,6 +37,7 @@ class Proxy:
     is_read: bool = False
     ports: list[int] = field(default_factory=list)
     lost_schemes: list[LostScheme] = field(default_factory=list)
+    entrances: Entrances = field(default_factory=Entrances)
 
     @property
     def only_target(self) -> Target | None:
@@ -75,6 +76,7 @@ def _of_settings(application: Application, service: Service, settings: Settings)
         is_read=True,
         ports=list(dict.fromkeys(settings.ports)),
         lost_schemes=list(dict.fromkeys(settings.lost_schemes)),
+        entrances=settings.entrances,
     )
 
 

@@ -21,12 +21,16 @@ _ADDRESS = re.compile(r"(?:(\w+)://)?([\w.-]+)(?::(\d+))?(/.*)?")
 
 @dataclass
 class Directive:
-    """One statement, with its FILE:LINE and the statements in its braces."""
+    """One statement, with its FILE:LINE and the statements in its braces.
+
+    In a Caddyfile, `lines` has its words as they are written, by FILE:LINE.
+    """
 
     name: str
     words: list[str]
     place: str
     block: list[Directive] = field(default_factory=list)
+    lines: dict[str, str] = field(default_factory=dict)
 
 
 def walk(directives: Sequence[Directive]) -> Iterator[Directive]:
@@ -52,6 +56,31 @@ class LostScheme:
     remedy: str
 
 
+@dataclass(frozen=True)
+class Edit:
+    """What to do at FILE:LINE. Without a `place`, it concerns definition.yml."""
+
+    place: str
+    step: str
+
+
+@dataclass(frozen=True)
+class Obstacle:
+    """Why a request gets no page. After the `edits`, the `lost_schemes` matter too."""
+
+    problem: str
+    edits: Sequence[Edit]
+    lost_schemes: Sequence[LostScheme] = ()
+
+
+class Entrances:
+    """The names and ports on which a proxy takes requests. Nothing is known of them here."""
+
+    def obstacle(self, _host: str, _port: int, /) -> Obstacle | None:
+        """Return what keeps a plain HTTP request from its site."""
+        return None
+
+
 @dataclass
 class Settings:
     """A proxy's configuration. `ports` are those on which it takes plain HTTP.
@@ -63,6 +92,7 @@ class Settings:
     passes: list[Pass] = field(default_factory=list)
     ports: list[int] = field(default_factory=list)
     lost_schemes: list[LostScheme] = field(default_factory=list)
+    entrances: Entrances = field(default_factory=Entrances)
     tls: bool = False
     does_more: bool = False
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from ...module_utils.dialect.site_variable import site_variables
 from ...module_utils.model.findings import Finding, warning
+from ...module_utils.stackfile.definition import FILE
 from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.dialect import notes_of, with_notes
 from ..stackfile.env_files import NONE_STORED, Stored
@@ -17,6 +18,7 @@ from ..stackfile.plain_stacks import PlainStack, values_of
 from .model import Application
 from .on_server import ServerApplication
 from .proxies import Proxy, proxies_of
+from .proxy_settings import Edit, Obstacle
 
 RULE = "route-scheme"
 
@@ -35,14 +37,41 @@ def reached(application: Application, routed: Collection[str]) -> dict[str, Prox
 
 
 def check(application: Application, definition: Definition) -> Iterator[Finding]:
-    """Report the lines with which a proxy tells the application that a request came by HTTP."""
+    """Report the lines with which a proxy rejects plain HTTP, or tells the application of it."""
     for name, proxy in reached(application, routed_services(definition)).items():
+        lost_schemes = list(proxy.lost_schemes)
+        for obstacle in _obstacles(name, proxy, definition):
+            first, *others = (_escaped(application, edit) for edit in obstacle.edits)
+            steps = [f"{first.step[0].upper()}{first.step[1:]}."]
+            steps += [f"In {_shown(application, one.place)}, {one.step}." for one in others]
+            problem = f"{name} gets plain HTTP from the edge, and {obstacle.problem}"
+            yield warning(first.place, problem, " ".join(steps), RULE)
+            lost_schemes += obstacle.lost_schemes
         problem = (
             f"{name} gets plain HTTP from the edge, and so sends X-Forwarded-Proto: http. Logins "
             "then fail, and links begin with http://"
         )
-        for lost in proxy.lost_schemes:
-            yield warning(lost.place, problem, f"{lost.remedy}.", RULE)
+        for lost in dict.fromkeys(lost_schemes):
+            edit = _escaped(application, Edit(lost.place, lost.remedy))
+            yield warning(lost.place, problem, f"{edit.step}.", RULE)
+
+
+def _obstacles(name: str, proxy: Proxy, definition: Definition) -> Iterator[Obstacle]:
+    for route in definition.routes:
+        port = str(route.get("port"))
+        if route.get("service") == name and port.isdecimal() and not route.get("redirect"):
+            obstacle = proxy.entrances.obstacle(str(route.get("host")).lower(), int(port))
+            yield from [obstacle] if obstacle and obstacle.edits else []
+
+
+def _escaped(application: Application, edit: Edit) -> Edit:
+    """Return an edit for its file. A config's `content` in a Compose file has each dollar twice."""
+    is_inline = edit.place.rpartition(":")[0] in application.project.texts
+    return Edit(edit.place, edit.step.replace("$", "$$")) if is_inline else edit
+
+
+def _shown(application: Application, place: str) -> str:
+    return os.path.relpath(place, application.folder) if place else FILE
 
 
 def note_in(

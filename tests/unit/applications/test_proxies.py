@@ -1,5 +1,6 @@
 """init and the lint read the configuration of the application's own nginx or Caddy."""
 
+import http.client
 import http.server
 import re
 import shutil
@@ -7,8 +8,7 @@ import socket
 import subprocess
 import threading
 import time
-import urllib.request
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from pathlib import Path
 
 import pytest
@@ -245,7 +245,10 @@ LOST = {
         built("COPY site.conf /etc/nginx/conf.d/", **{"ui/site.conf": f"\n\n{SCHEME} {SERVER}"}),
         ["ui/site.conf:3"],
     ),
-    "in a server for TLS": (tls("root /a;"), []),
+    "in a server for TLS": (
+        mounted(f"{SERVER} server {{ listen 443 ssl; location / {{ {PASS} {SCHEME} }} }}"),
+        [],
+    ),
     "Caddy's default": (caddyfile(":80 {\n reverse_proxy app:8000\n}"), ["Caddyfile:2"]),
     "Caddy's global trust": (
         caddyfile("{\n servers {\n trusted_proxies static a\n }\n}\n:80\nreverse_proxy app:8000"),
@@ -292,34 +295,44 @@ def application():
 
 
 def scheme_behind(program, text, folder):
-    """Return what an application sees of the edge's header behind the real proxy."""
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
+    """Return what an application sees of the edge's header behind the real proxy.
+
+    If the proxy responds with another status than 200, return that.
+    """
+    with (
+        socket.create_server(("127.0.0.1", 0)) as free,
+        socket.create_server(("127.0.0.1", 0)) as b,
+    ):
+        port, secure = free.getsockname()[1], b.getsockname()[1]
     with application() as address:
         text, file = text.replace("app:8000", address), folder / "real.conf"
         if program == "nginx":
             kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
             paths = "".join(f"{kind}_temp_path {folder}/{kind};" for kind in kinds)
-            text = text.replace("listen 80", f"listen 127.0.0.1:{port}")
+            text = re.sub(r"listen (?:8000|80)\b", f"listen 127.0.0.1:{port}", text)
+            text = text.replace("listen 443", f"listen 127.0.0.1:{secure}")
             head = f"daemon off; master_process off; pid {folder}/pid; events {{}}"
             file.write_text(f"{head} http {{ access_log off; {paths} {text} }}")
             words = ["-e", "stderr", "-c", file]
         else:
-            text = text.replace(":80 {", f":{port} {{\nbind 127.0.0.1")
-            file.write_text(f"{{\nadmin off\n}}\n{text}")
+            text = re.sub(r":80\b", f":{port}", text)
+            # Caddy then listens on the loopback interface, and asks nobody for a certificate.
+            options = "admin off\ndefault_bind 127.0.0.1\nlocal_certs\nskip_install_trust"
+            file.write_text(f"{{\n{options}\nhttp_port {port}\nhttps_port {secure}\n}}\n{text}")
             words = ["run", "--adapter", "caddyfile", "--config", file]
-        header = {"X-Forwarded-Proto": "https"}
-        request = urllib.request.Request(f"http://127.0.0.1:{port}/", headers=header)
-        with subprocess.Popen([shutil.which(program), *words], env={"HOME": str(folder)}) as proxy:
+        headers = {"X-Forwarded-Proto": "https", "Host": "blog.test"}
+        variables = {"HOME": str(folder), "DOMAIN": "blog.test"}
+        with subprocess.Popen([shutil.which(program), *words], env=variables) as proxy:
             try:
                 for _attempt in range(200):
                     with socket.socket() as probe:
                         if not probe.connect_ex(("127.0.0.1", port)):
                             break
                     time.sleep(0.1)
-                opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-                with opener.open(request, timeout=10) as response:
-                    return response.read().decode()
+                with closing(http.client.HTTPConnection("127.0.0.1", port, 10)) as connection:
+                    connection.request("GET", "/", headers=headers)
+                    response = connection.getresponse()
+                    return response.read().decode() if response.status == 200 else response.status
             finally:
                 proxy.terminate()
 
