@@ -91,7 +91,7 @@ class BackingServices:
 
     def keeps(self, use: Use) -> bool:
         """Return whether a secret is only the password of a closed service."""
-        if use.value and use.value in self._public:
+        if (use.value and use.value in self._public) or self.lacks_password(use):
             return False
         if use.service.name in self.closed:
             return True
@@ -106,6 +106,17 @@ class BackingServices:
         is_common = is_blank(use.value) or PLACEHOLDER.fullmatch(use.value)
         is_same = any(one.place == use.place or one.name == use.name for one in self._private)
         return self._repeats(use) and (is_same or not is_common or use.kind is Kind.COMMAND)
+
+    def lacks_password(self, use: Use) -> bool:
+        """Return whether a client's password is empty, while its service's has a value.
+
+        A default such as ${NAME:-dev} applies only in its own place, and not in an env file.
+        """
+        is_empty = use.is_blank and is_password(use.name) and not _is_backing(use.service)
+        return is_empty and any(
+            not one.is_blank and (one.name == use.name or one.label == use.label)
+            for one in self._private
+        )
 
     def _repeats(self, use: Use) -> bool:
         return any(one.value == use.value for one in self._private)

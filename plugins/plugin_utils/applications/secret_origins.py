@@ -33,6 +33,7 @@ class Reason(Enum):
     """Why a secret needs a value. The text completes "it is"."""
 
     EMPTY = "empty"
+    UNLIKE = "empty, unlike the password of its database"
     COMMENT = "only a comment"
     EXAMPLE = "an example's value"
     PLACEHOLDER = "a placeholder"
@@ -78,7 +79,9 @@ def judge(application: Application, definition: Definition) -> Judgement:
     for use in open_uses:
         # A second name for a variable shares the feature of the first.
         is_passed = use.label in off and not (is_own(application, use) or stops_database(use))
-        if use.is_blank and (is_passed or _is_unused(application, use)):
+        if backing.lacks_password(use):
+            result.known.append(Known(use, Reason.UNLIKE))
+        elif use.is_blank and (is_passed or _is_unused(application, use)):
             result.unused.append(use)
         elif reason := origins.reason(use):
             result.known.append(Known(use, reason))

@@ -101,6 +101,15 @@ def test_a_database_that_clients_reach_is_listed_with_its_url(tmp_path, keys):
     assert "Run `monsterstack env set POSTGRES_PASSWORD URL`." in finding(tmp_path, **keys).remedy
 
 
+@pytest.mark.parametrize("name", ["POSTGRES_PASSWORD", "STORE_PASSWORD"])
+def test_an_empty_password_is_listed_if_only_the_database_has_a_default(tmp_path, name):
+    db = {"image": "postgres:17", "environment": {"POSTGRES_PASSWORD": f"${{{name}:-dev}}"}}
+    write(tmp_path, {"compose.yml": compose(web=READER, db=db), ".env": f"{name}=\n"})
+    assert listed(tmp_path) == [name]
+    assert f"Run `monsterstack env set {name}`." in finding(tmp_path).remedy
+    assert listed(tmp_path, {tmp_path / ".env": f"{name}={KEY}"}) == []
+
+
 COMMANDS = {
     'sh -c "./add-owner boss@example.com letmein1 && ./serve"': True,
     "serve --admin-password=letmein1": True,
