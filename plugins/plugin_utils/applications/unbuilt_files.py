@@ -181,11 +181,18 @@ class Build:
         path = self.context / relative
         is_opened = _names(f"{self._recipe}\n{self._code}", relative)
         is_loaded = is_opened or "dotenv" in self._code
-        lacking = [
-            name
-            for name in self._lacking(path, kind, stored)
-            if not is_used(name) or self._inlines(name) or (is_loaded and name in self._code)
-        ]
+        lacking = self._lacking(path, kind, stored)
+        built = list(filter(self._inlines, lacking))
+        if self._may_run_with(relative):
+            lacking = [
+                name
+                for name in lacking
+                if not is_used(name) or name in built or (is_loaded and name in self._code)
+            ]
+        else:
+            loaded = self._bundled if "dotenv" in self._bundled else ""
+            lacking = [name for name in lacking if name in built or f"env.{name}" in loaded]
+            built, is_opened = lacking, False
         text = f"git ignores it, so the image of {self.service} does not get it"
         listing = os.path.relpath(ignore_file(self.context, self._dockerfile))
         choice = (
@@ -194,8 +201,10 @@ class Build:
         )
         if lacking:
             names = ", ".join(lacking[:3]) + (" and more" if lacking[3:] else "")
-            key = "build.args" if any(map(self._inlines, lacking)) else "env_file"
-            remedy = f"Pass the values with `{key}`, or {choice}"
+            how = f"the values with `{'build.args' if built else 'env_file'}`"
+            if built and built != lacking:  # an image's history shows its build's arguments
+                how = f"{', '.join(built)} with `build.args` and the others with `env_file`"
+            remedy = f"Pass {how}, or {choice}"
             yield error(str(path), f"{text}, and the service would lack {names}", remedy, RULE)
         elif is_opened and not kind.has_variables:
             remedy = f"Read the secret from /run/secrets, or {choice}"
@@ -203,6 +212,15 @@ class Build:
         elif is_opened:
             text += "; its code names the file, and gets the values only as variables"
             yield warning(str(path), text, f"A{choice[1:]}", RULE)
+
+    def _may_run_with(self, relative: str) -> bool:
+        """Return whether more than a bundler may read a file.
+
+        A build may copy the file into its result, from which a web server only serves pages.
+        """
+        if self._image.all_places_of(relative) or _names(self._recipe, relative):
+            return True
+        return bool(self._image.taken) and not PROXIES.fullmatch(image_name(self._image.base))
 
     def _copies(self, relative: str) -> bool:
         paths = (relative, *map(str, Path(relative).parents))

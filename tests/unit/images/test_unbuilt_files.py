@@ -24,6 +24,10 @@ SECRET = {"secrets/db": "made-up"}
 LOADS = "import dotenv\nkey = os.environ['STRIPE_KEY']\n"
 
 
+def staged(base, path):
+    return {"Dockerfile": f"FROM a\nWORKDIR /app\nCOPY . .\nFROM {base}\nCOPY --from=0 {path} /srv"}
+
+
 def bundled(steps, package="vite", base="node:26"):
     return {
         ".env": "VITE_API=/api",
@@ -78,6 +82,10 @@ CASES = {
         [],
         [],
     ),
+    "only in a stage before a web server": (staged("nginx", "/app/public"), {}, {}, [], []),
+    "only in an unrelated stage": ({"Dockerfile": "FROM a\nCOPY . .\nFROM b"}, {}, {}, [], []),
+    "taken from a stage": (staged("nginx", "/app"), {}, {}, [], ["error"]),
+    "perhaps in a stage's result": (staged("node", "/app/out"), {}, {}, [], ["error"]),
     "a second env file": ({".env.local": "A=1"}, PASSED, {}, [], ["error"]),
     "another name": ({".env.prod": "A=1"}, {"env_file": [".env", ".env.prod"]}, {}, [], []),
     "a secret": (SECRET | {"app.py": "open('/run/secrets/db')"}, PASSED, {}, [], []),
@@ -99,6 +107,24 @@ def test_an_ignored_file_stays_out_unless_it_is_listed(tmp_path, files, web, oth
     paths = sent_paths(tmp_path, withheld=described.definition.build["web"].get("withheld", ()))
     assert [path for path in paths if ".env" in path or path.startswith("secrets")] == sent
     assert [remark.level for remark in described.remarks if remark.rule == "env-built"] == levels
+
+
+@pytest.mark.parametrize(
+    ("last", "lacking", "remedy"),
+    [
+        ("", "APP_KEY, VITE_API", "VITE_API with `build.args` and the others with `env_file`"),
+        ("FROM nginx\nCOPY --from=0 /public /srv", "VITE_API", "the values with `build.args`"),
+    ],
+)
+def test_only_a_bundlers_variables_go_into_the_arguments(tmp_path, last, lacking, remedy):
+    files = bundled(f"RUN npm run build\n{last}") | {".env": "APP_KEY=made-up\nVITE_API=/api"}
+    write(tmp_path, FILES | files | {"compose.yml": "services: {web: {build: .}}"})
+    (tmp_path / "stacks/shop").mkdir(parents=True)
+    definition = {"dialect": "compose", "files": ["../../compose.yml"]}
+    remarks = describe(tmp_path / "stacks/shop", definition).remarks
+    (found,) = (remark for remark in remarks if remark.rule == "env-built")
+    assert found.problem.endswith(f"would lack {lacking}")
+    assert found.remedy.startswith(f"Pass {remedy}")
 
 
 def test_a_template_builds_without_an_ignored_dotenv(tmp_path):
