@@ -13,6 +13,7 @@ from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.mounts import is_within
 from ...module_utils.stackfile.private_ports import declared_ports
 from ...module_utils.stackfile.route_labels import is_true
+from ..stackfile.env_examples import example_of
 from .kinds import is_database
 from .model import Application, Service, Target
 
@@ -31,6 +32,7 @@ _OWN = re.compile(
 # With these words, a container means to listen, or to call itself.
 _INNER = re.compile(r"INTERNAL|PRIVATE|LOCAL|LISTEN|BIND|HEALTH|UPSTREAM|URLS")
 _BLANK = re.compile(r"(?i)\b(?:(?:replace|change)[-_]?me|your[-_.]?domain)\b")
+_HOST = re.compile(r"(?i)(?<![\w/.-])(?:\w+://)?\*?(\.?(?:[\w-]+\.)+[a-z]{2,})(?![\w.@-])")
 
 
 @dataclass(frozen=True)
@@ -85,6 +87,12 @@ class _Finder:
             for route in reversed(definition.routes)
             if not (route.get("redirect") or str(route["host"]).startswith("*"))
         }
+        self.hosts = [str(route.get("host")) for route in definition.routes]
+        files = {application.dotenv}
+        for service in application.services.values():
+            files |= {*service.env_files, *service.copied_files, *service.mounted_files}
+        examples = filter(None, map(example_of, files))
+        self.offered = {text for one in examples for text in application.pairs_in(one, {}).values()}
         self.owners = {
             port.published: Target(name, port.target)
             for name, service in application.services.items()
@@ -97,7 +105,7 @@ class _Finder:
         own = self._host(next((to for to in self.routes if to.service == service.name), None))
         if not (entry := LOCAL.search(text)):
             is_blank = bool(_BLANK.search(text))
-            is_wrong = is_blank or "example." in text
+            is_wrong = is_blank or "example." in text or self._is_examples_host(text)
             return own_value(key).replace(SITE, own) if is_wrong else "", is_blank, ""
         if _ALLOWED.search(key):
             allows_all = "*" in re.split(r"[\s,\"'\[\]]+", text)
@@ -115,6 +123,16 @@ class _Finder:
         is_address = entry["scheme"] or "DOMAIN" in key or "URL" in key or own_value(key)
         is_own = bool(own_value(key)) and is_whole and not other
         return guess if is_address else "", is_own, other
+
+    def _is_examples_host(self, text: str) -> bool:
+        """Return whether a value has its host from an example file, and covers no route."""
+        hosts = _HOST.findall(text)
+        is_covered = "*" in re.split(r"[\s,\"'\[\]]+", text) or any(
+            own == host.lower() or (host[0] == "." and f".{own}".endswith(host.lower()))
+            for host in hosts
+            for own in self.hosts
+        )
+        return bool(hosts and self.offered & {text, *hosts}) and not is_covered
 
     def _owner(self, entry: re.Match[str]) -> Target | None:
         """Return the container's port that an address reaches on a laptop."""

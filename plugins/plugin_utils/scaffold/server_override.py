@@ -16,6 +16,7 @@ from ...module_utils.dialect.site_variable import DOMAIN, site_variables
 from ...module_utils.model.findings import Finding
 from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.route_labels import rules_of
+from ...module_utils.stackfile.routes import EDGE
 from ...module_utils.stackfile.schema import as_list, networks_of, pairs
 from ..applications import debuggers, development, development_setup, unused_dockerfile
 from ..applications import mounts as application_mounts
@@ -120,6 +121,7 @@ def plan(application: Application, definition: Definition, root: Path) -> Overri
         if not definition.public_ports.get(service.name):
             planner.trust_edge(service)
     planner.name_networks()
+    planner.own_proxy_networks(definition)
     planner.result.findings += application_mounts.empty_images(application)
     planner.result.findings += unused_dockerfile.check(application, planner.front)
     return Override(planner.result.changes, list(dict.fromkeys(planner.result.findings)))
@@ -232,6 +234,33 @@ class _Planner:
         if is_python and service.name in self.front and name not in service.environment:
             reason = f"{name} lets Gunicorn and Uvicorn trust the edge's X-Forwarded-Proto."
             self._change(service, ["environment", name], "*", reason)
+
+    def own_proxy_networks(self, definition: Definition) -> None:
+        """Give the stack its own network for an external one that only led to a former proxy."""
+        networks, services = self.application.document["networks"], self.application.services
+        names = {key: str(body.get("name") or key) for key, body in networks.items()}
+        external = {key for key, body in networks.items() if body.get("external")}
+        routed = {route["service"] for route in definition.routes}
+        joined = {n: external & {*networks_of(s.body.get("networks"))} for n, s in services.items()}
+        # A service that no route or label exposes may need the network for something else.
+        exposed = routed | {*self.left_out}
+        former = set[str]()
+        for name, service in services.items():
+            is_labelled = rules_of(service.labels) or "VIRTUAL_HOST" in service.environment
+            exposed |= {name} if is_labelled else set()
+            if name in self.replaced or (is_labelled and name in routed):
+                named = service.labels.get("traefik.docker.network")
+                own = {key for key in joined[name] if named in (None, key, names[key])}
+                former |= own if len(own) == 1 else set()
+        kept = proxies_of(self.application).keys() - {*self.left_out}
+        for key in sorted(former):
+            members = {name for name in services if key in joined[name]}
+            has_proxy = any(not services[name].labels for name in members & kept)
+            if members <= exposed and not has_proxy and names[key] not in (EDGE, "host"):
+                reason = (
+                    f"The edge replaces the proxy in {names[key]}, so it is no longer external."
+                )
+                self.result.changes.append(Change(("networks", key), {}, reason, replaces=True))
 
     def name_networks(self) -> None:
         """Replace the characters that Compose takes in a network's name, and Swarm does not."""
