@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import http.client
 import ipaddress
+import re
 import socket
 import ssl
 import threading
@@ -29,7 +30,7 @@ from ..engine import inside
 from ..engine.client import Engine, EngineError
 from ..engine.secure import client_context
 from ..model.route_targets import Route, in_url, is_local, route_at
-from ..rollout.route_result import NOT_REACHED, Certificate, RouteResult, State
+from ..rollout.route_result import NOT_REACHED, WANTS_TLS, Certificate, RouteResult, State
 from . import served_certificates
 from .route_site import Entrance, Site
 
@@ -43,6 +44,7 @@ HEADERS = {"User-Agent": "monsterstack.swarm route check", "Accept": "text/html,
 GRPC_METHOD, GRPC_BODY = "grpc.health.v1.Health/Check", bytes(5)
 HTTP2_PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"
 BROKEN = (OSError, http.client.HTTPException)
+_WANTS_TLS = re.compile(rb"HTTP request (?:was sent )?to (?:an )?HTTPS|plain HTTP to an SSL")
 
 
 class NoPathError(Exception):
@@ -81,6 +83,11 @@ class Response:
         """Whether it is Traefik's 404. Go programs send the same, but the edge adds headers."""
         added = {"x-frame-options", "referrer-policy"} & set(self.headers)
         return self.body == b"404 page not found\n" and not added
+
+    @property
+    def wants_tls(self) -> bool:
+        """Whether nginx, Apache or a Go program says that it got plain HTTP on a port for TLS."""
+        return self.status == 400 and bool(_WANTS_TLS.search(self.body))
 
     @property
     def location(self) -> str:
@@ -285,7 +292,7 @@ class Client:
                 )
 
     def _read_page(self, response: http.client.HTTPResponse, _sock: socket.socket, /) -> bytes:
-        return response.read1(64) if response.status in (404, 502, 503, 504) else b""
+        return response.read1(512) if response.status in (400, 404, 502, 503, 504) else b""
 
     def _inspected(
         self, result: RouteResult, _route: Route, _url: str, _of: Response, /
@@ -343,6 +350,8 @@ def _followed(
             return replace(result, detail=f"clients get {response.status}")
         if response.status in (route.expected, serving.expected):
             return replace(result, state=State.OK)
+        if response.wants_tls:
+            return replace(result, detail=WANTS_TLS)
         result = inspect(result, route, url, response)
         if not response.location:
             return result

@@ -28,6 +28,7 @@ BROKEN = (State.SERVER_ERROR, State.REDIRECT_LOOP)
 # In these states the service has responded, and not with 5xx.
 WORKING = (State.OK, *REFUSING)
 NOT_REACHED = (State.UNREACHABLE, State.NO_ROUTE)
+WANTS_TLS = "it expects TLS on the route's port"  # the detail of such a 400
 
 
 class Certificate(str, Enum):

@@ -13,6 +13,7 @@ from .route_result import (
     BROKEN,
     NOT_REACHED,
     REFUSING,
+    WANTS_TLS,
     WORKING,
     Certificate,
     DebugPage,
@@ -33,6 +34,10 @@ NO_UPSTREAM = f"It is starting, or cannot reach a service behind it. For its log
 UNREADY = (
     "If {service} starts slowly, give it a health check that passes once it responds, or raise "
     f"stack_patience. For its log, run: {LOGS}"
+)
+PLAIN_HTTP = (
+    "TLS ends at the edge, which sends plain HTTP. Turn TLS off on that port, such as `ssl` in "
+    "nginx's `listen`, or give the route a port without TLS."
 )
 REMEDIES = {
     State.BAD_REQUEST: (
@@ -103,7 +108,7 @@ def problem(result: RouteResult) -> str:
     unready = "".join(f"; {name} is not ready: {why}" for name, why in result.unready.items())
     return {
         State.OK: points if result.wrong_origin else "",
-        State.BAD_REQUEST: f"{service} responds with 400",
+        State.BAD_REQUEST: f"{service} responds with 400" + (f": {detail}" if detail else ""),
         State.FORBIDDEN: f"{service} responds with 403",
         State.REDIRECT_LOOP: f"{service} redirects without end",
         State.LOCAL_REDIRECT: f"{service} redirects clients to {detail}",
@@ -124,6 +129,8 @@ def remedy(result: RouteResult) -> str:
     if is_wrong and urlsplit(result.wrong_origin)[:2] == ("http", url.netloc):
         setting = result.trust_setting or ANY_SETTING
         return f"TLS ends at the edge. Let it trust the header X-Forwarded-Proto, with {setting}."
+    if result.detail == WANTS_TLS:
+        return PLAIN_HTTP
     if result.state is State.BAD_REQUEST and result.host_remedy:
         return result.host_remedy
     if result.state is State.SERVER_ERROR and result.status in STARTING:
