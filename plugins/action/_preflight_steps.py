@@ -128,6 +128,13 @@ class ActionModule(ActionBase):
             login_errors += registries.check_lasting(logins, time.time())
         file, prefix = f"{inputs['folder']}/{FILE}", f"{run.stack}_"
         errors = [one for stack in context.stacks.values() for one in stack["errors"]]
+        if inputs["errors"] and flag(values, "preflight_lint"):  # the run ends before the lint
+            remarks = (Finding.from_json(one) for one in inputs["remarks"])
+            self._warnings += [
+                as_typed(one.with_rule())
+                for one in remarks
+                if one.level != Level.NOTICE and one.rule not in _ignored_rules(inputs)
+            ]
         # The inputs are older than the facts, so a rehearsal's edge still lists the service acme.
         saved = () if rehearsal.is_on(values) else inputs["backup"]
         self._validate(

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -74,6 +74,12 @@ class Interpolation:
             else:
                 found.append(warning(where, f"{text}, and is left empty", remedy, "env-unset"))
         return found
+
+
+def missing_variables(findings: Sequence[Finding]) -> list[str]:
+    """Return the required variables without a value, if the files have no other error."""
+    found = [re.match(r"the variable (\w+) has no value \(", one.problem) for one in findings]
+    return [one[1] for one in found if one] if all(found) else []
 
 
 def as_texts(body: dict[str, Any], key: str) -> None:
