@@ -67,7 +67,6 @@ def test_wagtail_behind_its_own_nginx_needs_one_round_of_corrections(make_site):
     site.succeed(*shlex.split(first(r"Run: monsterstack (env set .*)", output)))
     site.commit("Make the corrections")
 
-    # Release 1 has the debug page, so this is the first one to return to.
     corrected = deploy_without_findings(site)
     site.assert_private("/admin/login/", "/app/")
     site.submit_form()
@@ -76,6 +75,7 @@ def test_wagtail_behind_its_own_nginx_needs_one_round_of_corrections(make_site):
     assert cluster().service(f"{site.stack}_db")["TaskTemplate"] == database
 
     site.succeed("exec", "web", "--", "sh", "-c", "echo uploaded >media/new.txt")
+    assert "shows a debug page" in site.change_nothing("rollback", "1", code=2).errors
     roll_back(site, corrected)
     assert response(site.stranger(), "/media/new.txt") == (200, "uploaded\n")
     assert response(site.stranger(), site.UPLOAD)[0] == 404

@@ -105,8 +105,8 @@ def test_a_site_with_a_debug_page_is_not_opened(make_site):
     site = make_site(Plain)
     site.write("debug", "")
     site.init()
-    site.run("deploy")
-    assert "debug" in site.change_nothing("open", code=2).errors
+    assert "debug page" in site.run("deploy").errors
+    assert "stays private" in site.change_nothing("open", code=2).errors
     assert site.is_marked()
     site.assert_private()
 
@@ -129,8 +129,13 @@ def test_a_terminal_offers_to_open_a_site_once_its_known_secret_is_set(make_site
     site.assert_shows("edition-1")
 
 
-def test_init_public_needs_no_opening(make_site):
+def test_a_site_from_init_public_is_open_until_its_owner_closes_it(make_site):
     site = make_site(Plain)
     assert (site.init("--public").code, site.is_marked()) == (0, False)
     assert site.release("deploy")["private"] is False
     site.assert_shows("edition-1")
+
+    site.edit(site.definition, "stack_definition:\n", "stack_definition:\n  private: true\n")
+    assert site.release("deploy", "--close")["private"] is True
+    site.assert_private()
+    site.assert_shows("edition-1", site.guest())

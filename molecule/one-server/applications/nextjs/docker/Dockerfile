@@ -5,6 +5,6 @@ WORKDIR /app
 ENV NODE_ENV=production PORT=3000 HOSTNAME=0.0.0.0
 ADD built.tar.gz ./
 COPY public public
-USER node
+USER 1000
 EXPOSE 3000
 CMD ["node", "server.js"]

@@ -8,6 +8,7 @@ ENV PYTHONUNBUFFERED=1 PORT=8000 PYTHONPATH=/opt/packages
 ADD built.tar.gz /
 WORKDIR /app
 COPY --chown=wagtail:wagtail . .
+# hadolint ignore=DL3066
 USER wagtail
 # hadolint ignore=DL3025
 CMD set -xe; python manage.py migrate --noinput; python -m gunicorn gazette.wsgi:application
