@@ -254,4 +254,4 @@ def _without_tls(server: NginxServer, port: int, is_default: bool) -> list[Edit]
         )
         written |= set() if is_spare else {address}
     # nginx does not start without a certificate that a line names.
-    return edits + [Edit(one.place, "delete this line") for one in server.certificates]
+    return edits + [Edit(one.place, f"delete this `{one.name}`") for one in server.certificates]
