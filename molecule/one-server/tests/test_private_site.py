@@ -114,16 +114,16 @@ def test_a_site_with_a_debug_page_is_not_opened(make_site):
 def test_a_terminal_offers_to_open_a_site_once_its_known_secret_is_set(make_site):
     site = make_site(Plain)
     for name in (".env", ".env.example"):
-        site.write(name, "ADMIN_PASSWORD=made-up-example\n")
+        site.write(name, "STRIPE_API_KEY=made-up-example\n")
     site.edit("compose.yml", '"ports"', '"env_file": ".env", "ports"')
-    site.commit("Add an administrator")
+    site.commit("Add payments")
     site.init()
     site.succeed("deploy")
-    assert "ADMIN_PASSWORD" in site.change_nothing("open", code=2).errors
+    assert "STRIPE_API_KEY" in site.change_nothing("open", code=2).errors
     site.assert_private()
 
     link = site.link()
-    site.succeed("env", "set", f"ADMIN_PASSWORD={uuid.uuid4().hex}")
+    site.succeed("env", "set", f"STRIPE_API_KEY={uuid.uuid4().hex}")
     code, output = site.in_terminal("deploy", answers=["y"])
     assert (code, link in output, site.is_marked()) == (0, True, False), output
     site.assert_shows("edition-1")
