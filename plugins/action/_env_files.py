@@ -195,6 +195,9 @@ class ActionModule(ControllerAction):
     def _release_advice(self, texts: Texts) -> str:
         values = self._stack.values
         command = f"ansible-playbook playbooks/rolling_update.yml -e stack={values.stack}"
+        if values.plain.read.findings:  # the files could not be read, so nothing can be compared
+            first = "For a stack that was never applied, run: ansible-playbook site.yml"
+            return as_typed(f"{first}\nTo release it, run: {command}")
         if not (
             values.needs_whole_release(texts) or values.changes_definition(texts, self._definition)
         ):

@@ -14,6 +14,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
+from ...module_utils.dialect.files import missing_variables
 from ...module_utils.jobs import schedules
 from ...module_utils.lint import database_images
 from ...module_utils.model import bundled
@@ -260,9 +261,11 @@ def describe(
         routes=[one for one in described.routes if one["service"] not in plain.read.resting],
         links=[one for one in described.links if one["service"] not in plain.read.resting],
     )
-    if not findings:
+    # One run lists all that is wrong. A digit is valid as a port, a count and a tag.
+    stand_ins = dict.fromkeys(missing_variables(findings), "1")
+    if stand_ins or not findings:
         paths = [Path(folder, file) for file in plain.files]
-        known_values = plain_stacks.values_of(folder, definition, values, stored)
+        known_values = plain_stacks.values_of(folder, definition, values, stored) | stand_ins
         copies = {
             Path(os.path.normpath(stored.root / key)): text.encode().decode("utf-8-sig")
             for key, text in stored.texts.items()
@@ -271,6 +274,7 @@ def describe(
         if not running.get("running"):  # the data of a running stack depends on its secrets
             linted += public_secrets.check(paths, definition, known_values, copies)
         plain.read.remarks += env_advice.for_stack(linted, name)
+    if not findings:
         entry = entry_of(name, templar)
         if entry.folder != name and entry.folder not in {one.name for one in bundled.STACKS}:
             inherited = plain_stacks.names_of(folder, definition, stored).keys() - values.keys()
