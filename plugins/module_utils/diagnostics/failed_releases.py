@@ -29,7 +29,7 @@ def findings(status: Api) -> list[Finding]:
         else:
             remedy = (
                 "Its services run, although no release has passed the checks. Correct the cause, "
-                f"and run: ansible-playbook playbooks/deploy.yml -e stack={stack}"
+                f"and run: ansible-playbook rolling_update.yml -e stack={stack}"
             )
             found.append(warning(f"stack {stack}", problem, remedy, CHECK))
     return found

@@ -30,7 +30,8 @@ def check(engine: Engine, stack: str, ca: str, accepts_debug_page: bool = False)
     site = Site.read(engine)
     routes = [route for route in site.routes if route.stack == stack]
     if not routes:
-        remedy = f"To release it, run: ansible-playbook playbooks/deploy.yml -e stack={stack}"
+        command = f"ansible-playbook rolling_update.yml -e stack={stack}"
+        remedy = f"Correct what its last release has reported, and run: {command}"
         return [error(f"stack {stack}", "the edge has no route to it", remedy, route_status.CHECK)]
     wanted = {f"{stack}_{route.service}" for route in routes}
     results = _browse(engine, ca, site, routes, wanted)
