@@ -105,7 +105,7 @@ def test_a_site_with_a_debug_page_is_not_opened(make_site):
     site = make_site(Plain)
     site.write("debug", "")
     site.init()
-    assert "debug page" in site.run("deploy").errors
+    assert "shows a traceback" in site.run("deploy").errors
     assert "stays private" in site.change_nothing("open", code=2).errors
     assert site.is_marked()
     site.assert_private()
