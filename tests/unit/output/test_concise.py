@@ -125,8 +125,8 @@ def test_an_early_task_with_a_later_tag_skips_no_phase():
 
 
 @pytest.mark.extended
-def test_the_last_play_of_site_yml_repeats_no_verdict(tmp_path):
-    last = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[-1]
+def test_the_last_plays_of_site_yml_repeat_no_verdict(tmp_path):
+    *_, summary, links = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
     hosts = {"m1": {"stack": "good", "release_summary": {"lines": ["stack good: converged"]}}}
     hosts |= {"w1": {"stack": "bad"}, "w2": {"stack": "off"}}
     hosts["w3"] = {**hosts["m1"], "stack": "edge"}
@@ -137,7 +137,11 @@ def test_the_last_play_of_site_yml_repeats_no_verdict(tmp_path):
             "preflight_inputs": {"stacks": {host["stack"]: inputs}},
         }
     tasks = [{"group_by": {"key": "several_stacks"}}]
-    plays = [{"hosts": "all", "gather_facts": False, "tasks": tasks}, {**last, "hosts": "m1"}]
+    plays = [
+        {"hosts": "all", "gather_facts": False, "tasks": tasks},
+        {**summary, "hosts": "m1"},
+        links,
+    ]
     for stopped, expected in ((["off"], ["bad"]), (["off", "bad"], [])):
         facts = json.dumps({"__cluster": {"stopped": stopped}})
         done = Stage(tmp_path / stopped[-1], {}).play(plays, "-e", facts, hosts=hosts)

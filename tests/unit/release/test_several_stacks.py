@@ -79,9 +79,9 @@ def test_each_stack_gets_a_host_that_inherits_the_managers_variables(tmp_path: P
 
 @pytest.mark.extended
 def test_the_final_summary_reports_stacks_without_a_result_as_failed(tmp_path: Path) -> None:
-    """A rejected release has no `lines` in its summary, and the last play must handle that."""
+    """A rejected release has no `lines` in its summary, and the last plays must handle that."""
     plays = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
-    (tmp_path / "play.yml").write_text(json.dumps(plays[-1:]))
+    (tmp_path / "play.yml").write_text(json.dumps(plays[-2:]))
     released: dict[str, dict[str, Any]] = {
         "shop": {"release_summary": {"lines": ["stack shop, release 1: converged", "  web 1/1"]}},
         "blog": {"release_summary": {"skipped": True, "changed": False}},
