@@ -73,7 +73,7 @@ class Reading:
                 '"whitenoise.middleware.WhiteNoiseMiddleware" to MIDDLEWARE.'
             )
         problem = f"the site lacks {', '.join(entries[:MOST_NAMED])}{more}"
-        yield warning(f"{self._origin(next(iter(missing)))}/", problem, remedy, CHECK)
+        yield warning(f"{self._origin(min(missing))}/", problem, remedy, CHECK)
 
     def _addresses(self) -> Iterator[Finding]:
         ports, seen = self.stack.used_ports, set()

@@ -78,7 +78,8 @@ def test_a_rewritten_override_file_keeps_the_random_key(tmp_path):
     first = override.read_text()
     override.unlink()
     done = command(tmp_path, "init", ".")
-    assert "${SECRET_KEY}" in first == override.read_text(), done.stdout
+    assert "${SECRET_KEY}" in first
+    assert override.read_text() == first, done.stdout
 
 
 def committed(tmp_path, case):

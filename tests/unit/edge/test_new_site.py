@@ -73,7 +73,7 @@ def release(monkeypatch):
             None, client, client, route_watch.Release("shop", ["web"], **about)
         )
         results = dict.fromkeys(snapshot.current, Result(Verdict.CONVERGED, True, 1, 1, ""))
-        assert any(watch.step(results, snapshot, True) or watch.blamed for _ in range(200))
+        assert any(watch.step(results, snapshot, True) or watch.blamed for _step in range(200))
         watch.browse(client_of(seen or responses, findings=[FINDING]), lambda: None)
         return watch
 

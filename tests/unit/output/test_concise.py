@@ -126,7 +126,7 @@ def test_an_early_task_with_a_later_tag_skips_no_phase():
 
 @pytest.mark.extended
 def test_the_last_plays_of_site_yml_repeat_no_verdict(tmp_path):
-    *_, summary, links = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
+    summary, links = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[-2:]
     hosts = {"m1": {"stack": "good", "release_summary": {"lines": ["stack good: converged"]}}}
     hosts |= {"w1": {"stack": "bad"}, "w2": {"stack": "off"}}
     hosts["w3"] = {**hosts["m1"], "stack": "edge"}
