@@ -3,7 +3,7 @@ major_changes:
   - >-
     A new site from ``init``, ``add`` or ``add-staging`` is private, and strangers get the 503 page. ``monsterstack link``
     lets a browser in, and ``private_allow`` lets addresses pass. ``monsterstack open`` repeats the checks, and opens the
-    site. Running sites do not change.
+    site. A later rollback keeps the secrets with which it opened. Running sites do not change.
 breaking_changes:
   - >-
     A script that runs ``init``, ``add`` or ``add-staging`` and expects a public site must add ``--public``, or run

@@ -123,10 +123,18 @@ def test_a_terminal_offers_to_open_a_site_once_its_known_secret_is_set(make_site
     site.assert_private()
 
     link = site.link()
-    site.succeed("env", "set", f"STRIPE_API_KEY={uuid.uuid4().hex}")
+    variable = f"STRIPE_API_KEY={uuid.uuid4().hex}"
+    site.succeed("env", "set", variable)
+    site.publish("edition-2")
     code, output = site.in_terminal("deploy", answers=["y"])
     assert (code, link in output, site.is_marked()) == (0, True, False), output
+    site.assert_shows("edition-2")
+
+    assert site.release("rollback", "1")["private"] is False
     site.assert_shows("edition-1")
+    assert (
+        variable in cluster().service(f"{site.stack}_web")["TaskTemplate"]["ContainerSpec"]["Env"]
+    )
 
 
 def test_a_site_from_init_public_is_open_until_its_owner_closes_it(make_site):

@@ -31,7 +31,7 @@ from ..model.codec import decode, encode
 from ..model.findings import Finding
 from ..model.run_labels import labels_of
 from ..postgres import backups as postgres_backups
-from ..records import history
+from ..records import history, opening_secrets
 from ..records.migration import read_migrated
 from ..records.store import look_at_releases
 from ..records.stored import Record, current_record
@@ -199,6 +199,7 @@ def _recorded_release(
         raise NoRecordError(f"the release {number} of {stack} was recorded without its file.")
     current = (current_record(view.records) or {}).get("compose")
     kept = postgres_backups.kept(stack, view.gated(kept, restores=True), current)
+    kept, secrets = opening_secrets.kept(kept, whole, view.records)
     newer = data_images.staying(
         stack, whole, current_record(view.records), view.running, view.snapshot
     )
@@ -231,6 +232,7 @@ def _recorded_release(
         **({"first": first[0]} if first else {}),
         "jobs_again": deployable.jobs_in(working),
         **({"newer_images": data_images.lines(whole, newer)} if newer else {}),
+        **({"kept_secrets": secrets} if secrets else {}),
     }
 
 

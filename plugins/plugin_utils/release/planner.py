@@ -248,6 +248,8 @@ def _comparison_options(
             body = compose.dump(document)
         text = file_head(stack) + body
         lines = recorded.get("newer_images", [])
+        if secrets := recorded.get("kept_secrets"):
+            lines = [*lines, f"secrets that stay as the site opened: {', '.join(secrets)}"]
         # Jobs are no part of a recorded release, unless they were services then.
         jobs = [name for name in jobs if name in recorded["services"]]
     # The first task that leaves the network `edge` gets all requests, so it cannot be a canary.

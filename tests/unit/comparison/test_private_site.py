@@ -207,3 +207,35 @@ def test_no_rollback_publishes_a_debug_page_that_was_private():
         roll_back(1)
     assert "web:2" in roll_back(2)
     assert "web:1" in roll_back(1, lint_rules={"ignore": {"route-debugger": "a demo"}})
+
+
+@with_docker
+def test_no_rollback_publishes_a_secret_that_was_replaced_before_the_opening():
+    def deploy(tag, password, key, size, **options):
+        values = {"CACHE_PASSWORD": password, "CACHE_URL": f"redis://:{password}@cache", "N": size}
+        services = {
+            "web": {"image": f"web:{tag}", "environment": {**values, "MAIL_API_KEY": key}},
+            "cache": {"image": "cache:1", "command": ["serve", "--requirepass", password]},
+        }
+        labels = routes.labels_of("shop", ROUTES, ())
+        text = complete_stack({"services": services}, routes=labels, as_text=True)
+        shop._released(text, **options)
+
+    def after_rollback(number):
+        recorded = comparison.read(shop, {"stack": "shop", "release": number})
+        web, cache = (recorded["redeployable"]["services"][name] for name in ("web", "cache"))
+        return web["image"], web["environment"], cache["command"][-1], recorded.get("kept_secrets")
+
+    shop = Shop()
+    deploy("1", "cache", "", "1", is_marked=True)
+    deploy("2", "f3a9", "k-81", "2")
+    first = {"CACHE_PASSWORD": "cache", "CACHE_URL": "redis://:cache@cache", "N": "1"}
+    assert after_rollback(1) == ("web:1", {**first, "MAIL_API_KEY": ""}, "cache", None)
+
+    deploy("2", "f3a9", "k-81", "2", consent=Consent.OPEN)
+    deploy("3", "f3a9", "mistyped", "3")
+    opened = {"CACHE_PASSWORD": "f3a9", "CACHE_URL": "redis://:f3a9@cache", "MAIL_API_KEY": "k-81"}
+    names = ["CACHE_PASSWORD", "MAIL_API_KEY"]
+    assert after_rollback(1) == ("web:1", {**opened, "N": "1"}, "f3a9", names)
+    for number in (2, 3):
+        assert after_rollback(number) == ("web:2", {**opened, "N": "2"}, "f3a9", None)
