@@ -150,7 +150,15 @@ SITES = {
     ),
     "a client calls its own laptop port": (
         script('fetch("http://127.0.0.1:3000/a")'),
-        [rf"Write https://{HOST} in place of 127.0.0.1:3000"],
+        [rf"Write https://{HOST} in place of http://127.0.0.1:3000,"],
+    ),
+    "a client opens a WebSocket to its laptop": (
+        script('new WebSocket("ws://localhost:3000")'),
+        [rf"Write wss://{HOST} in place of ws://localhost:3000,"],
+    ),
+    "a client has its laptop without a scheme": (
+        script('host = "localhost:3000"'),
+        [rf"Write {HOST} in place of localhost:3000, .*use HTTPS"],
     ),
     "an imported chunk has the address": (
         script('import("./a.js");import("./gone.js")') | {"/a.js": (200, '"ws://api:7001"')},

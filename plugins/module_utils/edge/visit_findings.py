@@ -89,11 +89,15 @@ class Reading:
                     yield warning(self.shown(url), problem, self._instead(address, target), CHECK)
 
     def _instead(self, address: Address, target: str) -> str:
-        place = f"in place of {address}, in the source or in its build argument"
-        origin = f"https://{in_url(self.route.host)}"
+        old = f"{address.scheme}://" if address.scheme else ""
+        new = old and ("wss://" if old.startswith("ws") else "https://")
+        place = f"in place of {old}{address}, in the source or in its build argument"
+        if not new:
+            place += ", and use HTTPS"
+        origin = f"{new}{in_url(self.route.host)}"
         for route in sorted(self.stack.routes, key=lambda one: one != self.route):
             if _target(route) == target:
-                return f"Write https://{in_url(route.host)}{route.stripped.rstrip('/')} {place}."
+                return f"Write {new}{in_url(route.host)}{route.stripped.rstrip('/')} {place}."
         if not target:
             return f"Write {origin} {place}."
         service, _colon, port = target.rpartition(":")

@@ -37,6 +37,7 @@ class Address:
     port: str
     section: str  # the first segment of its path, such as /api, or ""
     is_parsed: bool  # it is the argument of `new URL`
+    scheme: str  # such as http or ws, or "" if the script has none before the host
 
     def __str__(self) -> str:
         return f"{self.host}:{self.port}"
@@ -129,4 +130,7 @@ def addresses(script: str, ports: Collection[str], services: Collection[str]) ->
             is_meant = bool(re.search(r"(?:http|ws)s?:\\?/\\?/\Z", before))
         if is_meant:
             is_parsed = bool(re.search(r"""new URL\(["'`]http://\Z""", before))
-            yield Address(found[1], found[2], found[3] or "", is_parsed)
+            scheme = re.search(r"(https?|wss?):\\?/\\?/\Z", before)
+            yield Address(
+                found[1], found[2], found[3] or "", is_parsed, scheme[1] if scheme else ""
+            )
