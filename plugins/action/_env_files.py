@@ -123,16 +123,17 @@ class ActionModule(ControllerAction):
         return {key: changed for key, changed in edits.items() if changed}
 
     def _import(self, edits: Edits, is_named: bool) -> Response:
-        texts = self._vault.imported(edits)
+        texts, differences = self._vault.imported(edits), self._vault.local_files().differences()
         try:
             response = self._change(lambda own: own.imported(texts))
         except UnreachedError as problem:
             raise ValueError(f"{problem}\n{local_edits.IGNORE_ADVICE}") from None
-        if not (edits or is_named):
+        if not is_named:
             response.lines.extend(
-                f"The disk has its own {describe(key, own)}. `env import` takes such a value only "
-                "if you name it."
-                for key, own in self._vault.local_files().differences().items()
+                f"Production differs from the disk in {describe(key, own, 'of')}. `env import` "
+                "takes such a value only if you name it."
+                for key, names in differences.items()
+                if (own := [name for name in names if name not in edits.get(key, ())])
             )
         return response
 

@@ -30,7 +30,7 @@ def remark(sources: Sources, key: str, name: str) -> str:
         return "  # unused: the inventory overrides it"
     if hidden:
         only = f"only for {_services(getting)}; " if getting else ""
-        return f"  # {only}not for {_services(hidden)}"
+        return f"  # {only}overridden for {_services(hidden)}"
     word = re.compile(rf"\$\{{?{re.escape(name)}\b|environment: *[\"']?{re.escape(name)}\b")
     texts = [*sources.plain.texts, *sources.stored.texts.values()]
     is_used = getting or sources.plain.read.findings or any(map(word.search, texts))

@@ -159,7 +159,7 @@ def explained(wanted: Wanted, result: Reach, place_of: Callable[[Setting], str])
             remedy = "Change it in .env, with --file."
         elif first.source is Source.COMPOSE_FILE and wanted.new is not None:
             other = f"Set {', '.join(first.uses)} instead" if first.uses else f"{action} there"
-            remedy = f"{other}, or give it the value ${{{name}}}."
+            remedy = f"{other}, or give it the value ${{{name}:-PRESENT_VALUE}}."
         kind = "the build argument " if first.part == ARGUMENTS else ""
         yield f"{place} sets {kind}{name} for {services}. {remedy}"
     if places and wanted.new is None and wanted.old:

@@ -30,7 +30,7 @@ from ..output import questions
 from ..runtime import ignored_folders
 
 FOLDER = Path("artifacts/import-answers")
-QUESTION = "Import that data? No starts without it."
+QUESTION = "Import that data? Otherwise the volume starts empty."
 
 
 class CancelledError(Exception):

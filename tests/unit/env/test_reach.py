@@ -255,7 +255,7 @@ def test_the_list_has_what_the_services_get_and_each_source(tmp_path):
     values = opened(tmp_path, "A=old\nB=2\nC=3\n", server=server, db=db, given={"C": "4"})
     assert list(values.listing("", True)) == [
         "# .env, in the vault",
-        "A=old  # only for db; not for web, worker",
+        "A=old  # only for db; overridden for web, worker",
         "B=2",
         "C=3  # unused: the inventory overrides it",
         f"# {SERVER}, the override file",
