@@ -27,12 +27,11 @@ def kept(document: Api, target: Api, records: Sequence[Api]) -> tuple[Api, list[
         if record["number"] > target["number"] and record["verdict"] == "converged"
         if record.get("compose") and not private_site.is_private(record["compose"])
     ]
-    if not (opened and private_site.is_private(target["compose"])):
-        return document, []
-    if private_site.is_private(document):
+    was_private = private_site.is_private(target["compose"])
+    if not (opened and was_private) or private_site.is_private(document):
         return document, []
     later = min(opened, key=lambda record: record["number"])["compose"]["services"]
-    services, replaced, names = dict(document["services"]), {}, set()
+    services, replaced, names = dict(document["services"]), dict[str, str](), set[str]()
     for name in services.keys() & later.keys():
         old = services[name].get("environment") or {}
         new = {
