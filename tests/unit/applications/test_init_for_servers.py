@@ -217,7 +217,7 @@ def test_without_the_override_the_lint_reports_each_localhost_line(tmp_path):
         ("dev-file", {}, "web:8000", {"web": [8000]}),
         ("ambiguous-web", {}, "web:3000", {"web": [3000], "worker": [3030]}),
         ("admin-ui-public", {}, "web:8000", {"web": [8000], "adminer": [8080]}),
-        ("own-tls", {}, "proxy:80", {"proxy": [80, 443], "app": []}),
+        ("own-tls", {}, "app:8000", {"app": []}),
         ("proxy-scheme", {}, "front:80", {"front": [80], "app": []}),
     ],
 )
