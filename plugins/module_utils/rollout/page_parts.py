@@ -124,13 +124,12 @@ def addresses(script: str, ports: Collection[str], services: Collection[str]) ->
     names = "|".join([LOCAL, *map(re.escape, services)])
     for found in re.finditer(rf"({names}):(\d{{2,5}})(?!\w)(?:\\?(/[\w-]{{1,30}}))?", script):
         before = script[max(0, found.start() - 24) : found.start()]
+        prefix = re.search(r"(https?|wss?):\\?/\\?/\Z", before)
+        scheme = prefix[1] if prefix else ""
         if re.fullmatch(LOCAL, found[1]):
             is_meant = found[2] in ports and not re.search(r"[\w.-]\Z", before)
         else:
-            is_meant = bool(re.search(r"(?:http|ws)s?:\\?/\\?/\Z", before))
+            is_meant = bool(scheme)
         if is_meant:
             is_parsed = bool(re.search(r"""new URL\(["'`]http://\Z""", before))
-            scheme = re.search(r"(https?|wss?):\\?/\\?/\Z", before)
-            yield Address(
-                found[1], found[2], found[3] or "", is_parsed, scheme[1] if scheme else ""
-            )
+            yield Address(found[1], found[2], found[3] or "", is_parsed, scheme)
