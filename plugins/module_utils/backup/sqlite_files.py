@@ -17,7 +17,7 @@ from pathlib import Path
 
 # The headers are described in https://www.sqlite.org/fileformat2.html
 MAGIC = b"SQLite format 3\0"
-# SQLCipher encrypts a database's header, but not those of its journals.
+# A WAL or a rollback journal begins with one of these, also if SQLCipher encrypts its database.
 JOURNAL_MAGICS = tuple(map(bytes.fromhex, ("377f0682", "377f0683", "d9d505f920a163d7")))
 SMALLEST_PAGE = 512
 JOURNALS = ("-wal", "-journal")

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the state of a site and its links from the services that run."""
+"""Read from the running services whether a site is private, and the links that let one in."""
 
 from __future__ import annotations
 

@@ -101,7 +101,7 @@ class Visit:
     def _request(
         self, url: str, headers: Mapping[str, str], body: bytes | None = None
     ) -> Response | None:
-        """Send a request with the host's cookies, unless the URL leads elsewhere."""
+        """Send a request with its host's cookies. Return None if no checked route has the URL."""
         route = self._route(url)
         if not route or not route.is_checked or route.is_grpc:
             return None

@@ -119,7 +119,7 @@ class Values:
                 yield f"{name}={listing.shown(value, shows)}"
 
     def set(self, values: Texts, only: str, ask: Ask = lambda _question: False) -> Change:
-        """A changed password also changes in the values that repeat it."""
+        """Set variables, and put each new password into the other values that had the old one."""
         change, wanted = Change(), []
         repeats = Repeats(self._all_values(only), values, self._sources({}), ask)
         for name, value in {**values, **repeats.equal_secrets()}.items():

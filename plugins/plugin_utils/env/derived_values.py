@@ -21,7 +21,7 @@ from . import secret_marks
 from .project_code import NO_CODE, ProjectCode
 
 _SECRET = re.compile(r"PASS|PWD|SECRET|KEY|TOKEN|SALT|PEPPER|DSN|WEBHOOK|CREDENTIAL|PRIVATE|AUTH$")
-# The application chooses these secrets itself, unless another party has ISSUED them.
+# The application chooses these secrets itself, unless their names also match ISSUED.
 _OWN = re.compile(
     r"(?:PASS(?:WORD|WD)?|PWD|SALT|PEPPER"
     r"|(?:^|_)(?:APP|AUTH|ENCRYPTION|JWT|LOGGED_IN|NONCE|SIGNING)_KEY"

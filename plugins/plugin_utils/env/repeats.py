@@ -99,7 +99,7 @@ class Repeats:
             is_named = bool(theirs) and sources.mentions(host, owner)
             if is_password(owner) or (last_word(owner) and is_named):
                 prefix = owner.partition("_")[0]
-                # Such as POSTGRES_PASSWORD for postgresql://, or DB_PASSWORD beside DB_HOST.
+                # POSTGRES_PASSWORD belongs to postgresql:// URLs, and DB_PASSWORD to DB_HOST's.
                 is_related = any(word.startswith(prefix.lower()) for word in words) or any(
                     one.startswith(f"{prefix}_") and value == host != ""
                     for one, value in self._before.items()

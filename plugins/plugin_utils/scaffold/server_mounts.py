@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Plan the mounts that services have on a server."""
+"""Decide which of a Compose file's mounts a service keeps on a server, and in what form."""
 
 from __future__ import annotations
 
