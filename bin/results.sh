@@ -1,23 +1,20 @@
 # shellcheck shell=bash
-# The table of results that bin/test writes, and from which it resumes. Sourced, not run.
+# What has run: this computer's table of results, and each suite's last passing commit. Sourced, not run.
 
-# begin_results: names the sources by their commit, and by a hash of what is not committed.
-begin_results() {
-  local git=(git -c safe.directory='*') changes
-  # Sources that git cannot describe get a name that no other run has.
-  changes=$("${git[@]}" diff --binary HEAD &&
-    "${git[@]}" ls-files --others --exclude-standard | "${git[@]}" hash-object --stdin-paths) ||
-    changes=$EPOCHREALTIME
-  SOURCES=$("${git[@]}" rev-parse --short HEAD) || SOURCES=none
-  [[ -z $changes ]] || SOURCES+=+$(sha256sum <<<"$changes" | cut -c1-7)
-  RESULTS=$ARTIFACTS/results.tsv
-  [[ -s $RESULTS ]] || printf 'sources\trun\tstep\tresult\tseconds\n' >"$RESULTS"
+PASSED_FILE=molecule/passed.yml
+
+# sources: prints the last commit that changed more than PASSED_FILE, and a + if there are other changes.
+sources() {
+  local git=(git -c safe.directory='*') commit changes
+  commit=$("${git[@]}" log -1 --abbrev=8 --format=%h -- ":!$PASSED_FILE") || commit=none
+  changes=$("${git[@]}" status --porcelain -- ":!$PASSED_FILE") || changes=unknown
+  echo "$commit${changes:++}"
 }
 
-# select_all_tests: makes the suites run every case, and when resuming only those that have not passed.
-select_all_tests() {
-  export SEED=all PASSED_TESTS=$ARTIFACTS/passed-$SOURCES.txt
-  [[ -n ${RESUME:-} ]] || rm -f "$PASSED_TESTS"
+begin_results() {
+  SOURCES=$(sources)
+  RESULTS=$ARTIFACTS/results.tsv
+  [[ -s $RESULTS ]] || printf 'sources\trun\tstep\tresult\tseconds\n' >"$RESULTS"
 }
 
 # record NAME STATUS SECONDS
@@ -26,11 +23,22 @@ record() {
   printf '%s\t%s\t%s\t%s\t%s\n' "$SOURCES" "$RUN" "$1" "${words[$2]:-failed}" "$3" >>"$RESULTS"
 }
 
-# has_passed NAME: when resuming, whether its last result on these sources is good. Only results of
-# `all` count, because some steps run more tests there.
-has_passed() {
-  [[ -n ${RESUME:-} ]] || return 1
-  local last
-  last=$(awk -F'\t' -v key="$SOURCES all $1" '$1 " " $2 " " $3 == key {last = $4} END {print last}' "$RESULTS")
-  [[ $last == passed ]] && say "$1: has passed on these sources"
+# record_pass SUITE: a run counts if it had all tests, and the same committed sources from its start to its end.
+record_pass() {
+  if [[ $SOURCES == *+ || $SOURCES != "$(sources)" || -n ${PYTEST_ADDOPTS:-} ]]; then
+    say "$1: $PASSED_FILE stays as it is, because of uncommitted changes, a new commit or PYTEST_ADDOPTS"
+  else
+    sed -i "s/^$1:.*/$1: \"$SOURCES\"/" "$PASSED_FILE"
+  fi
+}
+
+suites() { dirname molecule/*/molecule.yml | cut -d/ -f2; }
+
+# due_suites: prints the suites that have not passed on the present sources.
+due_suites() {
+  local name present
+  present=$(sources)
+  for name in $(suites); do
+    grep -qxF "$name: \"$present\"" "$PASSED_FILE" || echo "$name"
+  done
 }

@@ -1,5 +1,5 @@
-"""For all suites: stacks and faults that a test undoes, the selection of tests, the cluster's
-health between them, and the evidence of a failure. CONTRIBUTING.md describes their use."""
+"""For all suites: stacks and faults that a test undoes, the cluster's health between
+tests, and the evidence of a failure. CONTRIBUTING.md describes their use."""
 
 import contextlib
 import itertools
@@ -7,37 +7,26 @@ import os
 import random
 import re
 import sys
-import zlib
-from pathlib import Path
 
 import pytest
 
-from tests.machines import containment, evidence, health, sampling
+from tests.machines import containment, evidence, health
 from tests.machines.cluster import ARTIFACTS, cluster
-from tests.machines.resuming import PassedTests, suite_of
 from tests.machines.storage import Stack
 from tests.machines.tiny import Tiny
 
 BEFORE = 120  # seconds of the journals before the failed step began
 RECOVERY = 120  # seconds in which a cluster must be healthy again after a test
 # The suites whose tests begin and end with a healthy cluster, unless marked `no_swarm`.
-CHECKED = ("cluster", "default", "diagnostics", "edge", "release")
-SEED = pytest.StashKey[int]()
+CHECKED = ("cluster", "default", "release")
 # Who left the cluster unhealthy; None while it is known to be healthy.
 CULPRIT = pytest.StashKey[str | None]()
 # The next run on the same lab may begin while the last one's networks are still being removed.
 NUMBERS = itertools.count(random.randrange(600))
 
 
-def pytest_configure(config):
+def pytest_configure():
     sys.addaudithook(containment.audit)
-    if file := os.environ.get("PASSED_TESTS"):
-        config.pluginmanager.register(PassedTests(Path(file)))
-
-
-@pytest.fixture
-def seed(pytestconfig):
-    return str(pytestconfig.stash[SEED])
 
 
 @pytest.fixture
@@ -83,6 +72,10 @@ def undo(request):
         yield steps.callback
 
 
+def suite_of(item):
+    return item.path.resolve().parents[1].name
+
+
 def is_checked(item):
     return suite_of(item) in CHECKED and not item.get_closest_marker("no_swarm")
 
@@ -116,47 +109,12 @@ def _healthy_afterwards(request):
         pytest.fail(f"This test left the cluster unhealthy: {found}", pytrace=False)
 
 
-def pytest_collection_modifyitems(config, items):
-    """Applies PART and SEED. Tests that are asked for by name are not sampled."""
-    out = set()
-    if scenario := os.environ.get("PART"):
-        for item in items:
-            if not any(scenario in marker.args for marker in item.iter_markers("scenario")):
-                out.add(item.nodeid)
-    is_named = config.option.keyword or any("::" in word for word in config.args)
-    # A part or a single file has its own counter, so that its suite skips no sample.
-    files = "\n".join(sorted({str(item.path.resolve()) for item in items}))
-    selection = f"{scenario or 'suite'}-{zlib.crc32(files.encode())}"
-    advance = not (is_named or config.option.collectonly)
-    config.stash[SEED] = sampling.take_seed(config, selection, advance)
-    if not is_named and os.environ.get("SEED") != sampling.ALL:
-        cases = [
-            (item.nodeid, (*marker.args, item.originalname)[1], marker.args[0])
-            for item in items
-            if item.nodeid not in out and (marker := item.get_closest_marker("sampled"))
-        ]
-        out |= sampling.left_out(cases, config.stash[SEED])
-    config.hook.pytest_deselected(items=[item for item in items if item.nodeid in out])
-    items[:] = [item for item in items if item.nodeid not in out]
-
-
-def pytest_report_collectionfinish(config):
-    if SEED not in config.stash or os.environ.get("SEED") == sampling.ALL:
-        return []
-    return [f"SEED={config.stash[SEED]} repeats this run's sample of tests, SEED=all runs them all"]
-
-
-def pytest_terminal_summary(terminalreporter, config):
-    for line in pytest_report_collectionfinish(config):
-        terminalreporter.write_line(line)
-
-
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(item, call):
     """Keeps the report, journals and load in artifacts/failures/, before any clean-up."""
     report = yield
     if report.failed and "CLUSTER_INVENTORY" in os.environ:
-        name = re.sub(r"[^\w.-]+", "-", f"{item.path.parents[1].name}-{item.name}-{call.when}")
+        name = re.sub(r"[^\w.-]+", "-", f"{suite_of(item)}-{item.name}-{call.when}")
         folder = ARTIFACTS / "failures" / name[:200]
         # The journals of a cluster that was broken before are with the test that broke it.
         if not report.longreprtext.startswith("Not run:"):

@@ -11,7 +11,7 @@
     suite: "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') }}"
     log: "{{ artifacts }}/pytest-{{ scenario }}.log"
     # By the name of bin/test's step, which counts them.
-    junit: "{{ artifacts }}/junit-{{ 'molecule' if scenario == 'default' else 'scenarios' }}-{{ scenario }}.xml"
+    junit: "{{ artifacts }}/junit-{{ scenario }}.xml"
   tasks:
     - name: Run the tests, with their progress in {{ log }}
       # A shell, because Ansible shows nothing before a command has ended.
@@ -20,6 +20,7 @@
           set -o pipefail; mkdir -p {{ artifacts | quote }};
           {{ ansible_playbook_python | quote }} -u -m pytest -v -o console_output_style=times
           --durations=0 --durations-min=1 --junitxml={{ junit | quote }} {{ suite | quote }}/tests
+          {{ pytest_options | default([]) | map('quote') | join(' ') }}
           | tee {{ log | quote }}
         executable: /bin/bash
         chdir: "{{ project }}"

@@ -24,7 +24,7 @@ def test_the_demo_and_molecule_pass_as_the_readme_types_them(tmp_path):
     assert not Path("/run/monsterstack-lab/lab").exists(), "a demo runs: bin/demo down"
     clone, cache = tmp_path / "clone", tmp_path / "cache"
     subprocess.run(["git", "-c", "safe.directory=*", "clone", "-q", PROJECT, clone], check=True)
-    ours = ("ANSIBLE_", "MONSTERSTACK_", "PYTEST_", "PYTHONPATH", "VIRTUAL_ENV", "SEED", "PASSED_")
+    ours = ("ANSIBLE_", "MONSTERSTACK_", "PYTEST_", "PYTHONPATH", "VIRTUAL_ENV")
     variables = {name: value for name, value in os.environ.items() if not name.startswith(ours)}
     variables |= {"PATH": os.environ["SYSTEM_PATH"], "MONSTERSTACK_CACHE": str(cache)}
     commands = demo_commands((clone / "README.md").read_text())

@@ -99,32 +99,24 @@ class TestRunsAgain:
         assert [run.recap[node.name]["ok"] for node in cluster().workers] == [1, 1]
         assert not any(tasks["skipped"] for tasks in run.recap.values()), run.output
 
-    @pytest.mark.sampled(2, "parts and repairs")
     @pytest.mark.parametrize("part", ["docker_engine", "swarm", "registry", "images", "stack"])
     def test_a_part_runs_alone(self, part: str) -> None:
         run = cluster().playbook("site.yml", "--tags", part)
         assert run.code == 0, run.output
         assert run.changed == 0, run.output
 
-    @pytest.mark.sampled(2, "parts and repairs")
-    def test_a_label_changed_by_hand_is_set_back(self, undo) -> None:
-        undo(cluster().managers[0].run, "docker node update --label-add zone=a w1")
-        cluster().managers[0].run("docker node update --label-add zone=nowhere w1")
-        run = cluster().playbook("site.yml")
-        assert run.code == 0, run.output
-        assert run.changed == 1, run.output
-        zones = {n["Description"]["Hostname"]: n["Spec"]["Labels"]["zone"] for n in inspect_nodes()}
-        assert zones["w1"] == "a"
-
-    @pytest.mark.sampled(2, "parts and repairs")
-    def test_a_registry_changed_by_hand_is_set_back(self, undo) -> None:
+    def test_a_label_and_a_registry_changed_by_hand_are_set_back(self, undo) -> None:
         manager = cluster().managers[0]
+        undo(manager.run, "docker node update --label-add zone=a w1")
+        manager.run("docker node update --label-add zone=nowhere w1")
         left = "docker service inspect -f '{{json .Spec}}' registry | grep -q LOG_LEVEL=debug"
         undo(manager.run, f"! {left} || docker service rollback --quiet registry")
         manager.run("docker service update --quiet --env-add REGISTRY_LOG_LEVEL=debug registry")
         run = cluster().playbook("site.yml")
         assert run.code == 0, run.output
-        assert run.changed == 1, run.output
+        assert run.changed == 2, run.output
+        zones = {n["Description"]["Hostname"]: n["Spec"]["Labels"]["zone"] for n in inspect_nodes()}
+        assert zones["w1"] == "a"
         spec = manager.run("docker service inspect -f '{{json .Spec}}' registry")
         assert "REGISTRY_AUTH_HTPASSWD_PATH" in spec
         assert "REGISTRY_LOG_LEVEL=debug" not in spec

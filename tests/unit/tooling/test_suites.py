@@ -1,4 +1,4 @@
-"""The machinery of the suites on machines: their samples, and the check between their tests."""
+"""The machinery of the suites on machines: what runs when, and the check between tests."""
 
 import os
 import re
@@ -8,21 +8,22 @@ import sys
 from pathlib import Path
 
 import pytest
+import yaml
 
-from tests.machines import containment, health, sampling
+from tests.machines import containment, health
 from tests.unit.playing import PROJECT
 
-CASES = [(f"{group}{number}", group, 2) for group in "ab" for number in range(7)]
 # This is `bin/test all`, with steps that print what they would run on machines.
 ALL = """
 source bin/test
-for name in ensure_{venv,packages,lab_packages} start_kernel count_results python ansible \\
-  step_{kernel,image,galaxy} \\
-  $(printf 'step_%s\\n' "${STEPS[@]}" | sed -n 's/|\\(fast\\|ci\\|[1-3]\\)|.*//p'); do
+for name in ensure_{venv,packages,lab_packages} start_kernel count_results record_pass \\
+  python ansible step_{kernel,image,galaxy} \\
+  $(printf 'step_%s\\n' "${STEPS[@]}" | sed -n 's/|\\(fast\\|ci\\|[1-7]*\\)|.*//p'); do
   eval "$name() { :; }"
 done
-step_molecule() { molecule test; }
-molecule() { echo "suite molecule/${3:-default}/tests $(printenv SEED)"; }
+step_default() { molecule test; }
+molecule() { echo "suite molecule/${3:-default}/tests"; }
+due_suites() { suites; }
 run_pytest() { echo "folder ${*: -1}"; }
 streamed() { true; }
 main all
@@ -30,24 +31,29 @@ main all
 # This is bin/test with steps that do nothing.
 STEPS = """
 source bin/test
-for name in ensure_venv start_kernel start_early count_results python ansible; do
+for name in ensure_venv start_kernel start_early count_results record_pass python ansible; do
   eval "$name() { :; }"
 done
-run_step() { STATUS=0; }
+run_step() { STATUS=0; echo "ran $1 ${PYTEST_OPTIONS[*]:2}"; }
 main "$@"
 """
-SUITE = """
-import os, pytest
-pytestmark = pytest.mark.sampled(1, "group")
-def fault(): assert "FAULT" not in os.environ
-def test_good(): pass
-def test_bad(): fault()
-def test_untidy(request): request.addfinalizer(fault)
+# This is a repository with the suites one and two, in which a run of bin/test has begun.
+PASSES = """
+set -euo pipefail
+source "$0/bin/lib.sh"; source "$0/bin/results.sh"
+commit() { git add .; git -c user.name=test -c user.email=test@example.com commit -qm change; }
+git init -q; mkdir -p bin molecule/{one,two}; touch molecule/{one,two}/molecule.yml
+cp "$0"/bin/{lib.sh,results.sh,version} bin; cp "$0/.python-version" .
+echo 'ensure_venv() { antsibull-changelog() { echo "cut"; }; }' >>bin/lib.sh
+printf '%s:\\n' one two >"$PASSED_FILE"; echo results.tsv >.gitignore; commit
+ARTIFACTS=.; begin_results
+eval "$1" >/dev/null
+bin/version 2>&1
 """
 
 
 def run(*command, cwd=PROJECT, **variables):
-    """Run a command without the SEED and PASSED_TESTS that bin/test may have set."""
+    """Run a command without the SHARE and ARTIFACTS that bin/test may have set."""
     variables |= {
         "HOME": str(Path.home()),
         "PATH": os.environ["PATH"],
@@ -62,10 +68,9 @@ def run(*command, cwd=PROJECT, **variables):
 def test_bin_test_all_collects_every_machine_test(tmp_path):
     plan = run("bash", "-c", ALL, ARTIFACTS=tmp_path)
     assert plan.returncode == 0, plan.stdout + plan.stderr
-    seeds = dict(re.findall(r"(?m)^suite (\S+) (.*)", plan.stdout))
-    (seed,) = set(seeds.values())
+    suites = re.findall(r"(?m)^suite (\S+)", plan.stdout)
     options = ("--collect-only", "-q", "--assert=plain", "-p", "no:cacheprovider")
-    listed = run(sys.executable, "-m", "pytest", *options, *seeds, SEED=seed)
+    listed = run(sys.executable, "-m", "pytest", *options, *suites)
     assert listed.returncode == 0, listed.stdout
     assert "deselected" not in listed.stdout
     files = list(PROJECT.glob("molecule/*/tests/*.py"))
@@ -81,58 +86,74 @@ def test_bin_test_all_collects_every_machine_test(tmp_path):
     assert {str(Path(file).parent) for file in others} == set(folders)
 
 
-def test_four_runs_of_ci_cover_every_step_of_full(tmp_path):
+def test_eight_runs_of_ci_cover_every_step_of_full(tmp_path):
     def steps(name):
         done = run("bash", "-c", STEPS, "-", name, ARTIFACTS=tmp_path, MONSTERSTACK_CACHE=tmp_path)
         assert done.returncode == 0, done.stdout + done.stderr
-        return set(re.findall(r"(?m)== \d+/\d+ ([\w-]+):", done.stdout))
+        return set(re.findall(r"(?m)^ran (\S+) (.*)", done.stdout))
 
-    runs = [steps("ci") for _run in range(4)]
-    assert set.intersection(*runs) == {"ansible-lint", "archive", "package", "molecule"}
-    assert set.union(steps("fast"), *runs) == steps("full")
-    assert not steps("fast") & set.union(*runs)
-
-
-def test_a_seed_repeats_its_sample_whatever_else_is_collected():
-    out = sampling.left_out(CASES, 7)
-    assert sorted(name[0] for name in out) == list("aaaaabbbbb")
-    assert sampling.left_out(reversed(CASES[:7]), 7) == {name for name in out if name[0] == "a"}
-
-
-@pytest.mark.parametrize("first", [0, 3, 9999])
-def test_consecutive_seeds_cover_every_case(first):
-    assert not set.intersection(*(sampling.left_out(CASES, first + step) for step in range(4)))
+    runs = [steps("ci") for _run in range(8)]
+    always = {"ansible-lint", "archive", "package", "image", "kernel", "default"}
+    assert set.intersection(*runs) == {(name, "") for name in always}
+    rotated = set.union(*runs)
+    assert {step for step in rotated if step[1]} == {
+        (name, f"--slice={number}/{count}")
+        for name, count in {"unit-extended": 3, "services-extended": 2}.items()
+        for number in range(1, count + 1)
+    }
+    assert steps("fast") | {(name, "") for name, _slice in rotated} == steps("full")
 
 
-@pytest.fixture
-def run_suite(tmp_path):
-    """Return a function that runs SUITE under a name, and gives its exit code and its tests."""
-    shutil.copy(PROJECT / "molecule/conftest.py", tmp_path)
-
-    def run_as(name, **variables):
-        (tmp_path / name / "tests").mkdir(parents=True, exist_ok=True)
-        (tmp_path / name / "tests/test_suite.py").write_text(SUITE)
-        done = run(sys.executable, "-m", "pytest", "-v", name, cwd=tmp_path, **variables)
-        return done.returncode, sorted(set(re.findall(r"::test_(\w+)", done.stdout)))
-
-    return run_as
-
-
-@pytest.mark.waits
-def test_samples_rotate_between_runs_unaffected_by_an_explicit_seed(run_suite):
-    first = run_suite("rented")
-    assert run_suite("rented", SEED="4") == (0, ["good"])
-    runs = [first, run_suite("rented"), run_suite("rented")]
-    assert sorted(runs) == [(0, ["bad"]), (0, ["good"]), (0, ["untidy"])]
+def test_each_selected_file_is_in_one_slice(tmp_path):
+    for name in ("a", "b", "b_unselected", "c"):
+        (tmp_path / f"test_{name}.py").write_text("def test_one(): pass\ndef test_two(): pass\n")
+    pytest_here = (
+        sys.executable,
+        "-m",
+        "pytest",
+        "-v",
+        "-p",
+        "tests.slices",
+        "-k",
+        "not unselected",
+    )
+    outputs = [run(*pytest_here, f"--slice={number}/2", cwd=tmp_path).stdout for number in (1, 2)]
+    ran = ["".join(re.findall(r"test_(\w+)\.py::\w+ PASSED", output)) for output in outputs]
+    assert ran == ["aacc", "bb"]
 
 
-@pytest.mark.waits
-def test_only_an_independent_suite_resumes_after_its_passed_tests(run_suite):
-    resuming, every = {"SEED": "all", "PASSED_TESTS": "passed.txt"}, ["bad", "good", "untidy"]
-    assert run_suite("rented", FAULT="1", **resuming) == (1, every)
-    assert run_suite("rented", **resuming) == (0, ["bad", "untidy"])
-    assert run_suite("rented", **resuming) == (0, [])
-    assert run_suite("pipeline", **resuming) == run_suite("pipeline", **resuming) == (0, every)
+def test_there_are_at_most_nine_suites_and_each_has_its_last_passing_commit():
+    passed = yaml.safe_load((PROJECT / "molecule/passed.yml").read_text())
+    assert list(passed) == sorted(
+        file.parent.name for file in PROJECT.glob("molecule/*/molecule.yml")
+    )
+    assert len(passed) <= 9
+    assert all(commit is None or re.fullmatch("[0-9a-f]{8,}", commit) for commit in passed.values())
+
+
+BOTH = "record_pass one; record_pass two"
+VERSIONS = {
+    "both passed": (BOTH, "cut"),
+    "the record is committed": (f"{BOTH}; commit", "cut"),
+    "between the suites too": ("record_pass one; commit; begin_results; record_pass two", "cut"),
+    "one did not run": ("record_pass one", ": two. Run"),
+    "a later commit": (f"{BOTH}; touch new; commit", ": one two. Run"),
+    "two commits": (
+        "record_pass one; touch new; commit; begin_results; record_pass two",
+        ": one. Run",
+    ),
+    "a later edit": (f"{BOTH}; touch new", "committed sources"),
+    "an edit before the run": (f"touch new; begin_results; {BOTH}; rm new", ": one two. Run"),
+    "an edit during the run": (f"touch new; {BOTH}; rm new", ": one two. Run"),
+    "some tests only": (f"PYTEST_ADDOPTS='-k x'; {BOTH}", ": one two. Run"),
+}
+
+
+@pytest.mark.parametrize(("before", "expected"), VERSIONS.values(), ids=VERSIONS)
+def test_a_version_needs_every_suite_on_the_present_commit(tmp_path, before, expected):
+    done = run("bash", "-c", PASSES, PROJECT, before, cwd=tmp_path)
+    assert expected in done.stdout, done.stdout + done.stderr
+    assert (done.returncode == 0) == (expected == "cut")
 
 
 @pytest.fixture
@@ -144,10 +165,12 @@ def removed_lab(tmp_path):
 
 
 @pytest.mark.waits
-def test_no_test_starts_on_a_removed_lab(run_suite, removed_lab, tmp_path):
-    variables = {"SEED": "all", "PASSED_TESTS": "passed.txt", "CLUSTER_INVENTORY": str(removed_lab)}
-    assert run_suite("rented", **variables)[0] == pytest.ExitCode.INTERRUPTED
-    assert not (tmp_path / "passed.txt").exists()
+def test_no_test_starts_on_a_removed_lab(removed_lab, tmp_path):
+    shutil.copy(PROJECT / "molecule/conftest.py", tmp_path)
+    (tmp_path / "test_suite.py").write_text("def test_one(): open('started', 'w').close()")
+    done = run(sys.executable, "-m", "pytest", cwd=tmp_path, CLUSTER_INVENTORY=str(removed_lab))
+    assert done.returncode == pytest.ExitCode.INTERRUPTED, done.stdout
+    assert not (tmp_path / "started").exists()
 
 
 @pytest.mark.waits

@@ -1,0 +1,10 @@
+---
+cluster:
+default:
+hosts:
+monitoring:
+one-server:
+pipeline:
+recovery:
+release:
+three-servers:
