@@ -135,7 +135,7 @@ class Repository:
 class Shop(Repository):
     """Django with a worker and PostgreSQL. This project owns the cluster."""
 
-    stack, sources = "shop", PROJECT / "molecule/growth/shop"
+    stack, sources = "shop", PROJECT / "molecule/shared/applications/shop"
 
     def new_values(self):
         return {
@@ -171,7 +171,7 @@ class Shop(Repository):
 class Blog(Repository):
     """WordPress with MariaDB. Each write is a row and an uploaded file."""
 
-    stack, sources = "blog", PROJECT / "molecule/compose/applications/wordpress"
+    stack, sources = "blog", PROJECT / "molecule/shared/applications/wordpress"
     client = WordPress
 
     def new_values(self):

@@ -3,7 +3,7 @@ x-django: &django
   build:
     context: .
     args:
-      PYTHON_IMAGE: ${PYTHON_IMAGE:-python:3.13-slim}
+      PYTHON_IMAGE: ${PYTHON_IMAGE:-python:3.15-slim}
   environment:
     SECRET_KEY: ${SECRET_KEY}
     ALLOWED_HOSTS: ${ALLOWED_HOSTS:-localhost}
