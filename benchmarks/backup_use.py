@@ -7,8 +7,6 @@ The two commands of a row alternate, on one server. Bare restic sends its output
 SSH login. A later run reuses the set-up.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import json

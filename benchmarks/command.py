@@ -6,8 +6,6 @@ Both sides use the inventory's SSH settings and take turns. Plain SSH is told th
 the container up there. The cluster must need no passwords.
 """
 
-from __future__ import annotations
-
 import argparse
 import statistics
 import subprocess

@@ -6,8 +6,6 @@ The layers are temporary folders, so this needs no engine. Every image has 30,00
 node_modules, and every container has a SQLite database.
 """
 
-from __future__ import annotations
-
 import subprocess
 import tempfile
 import time

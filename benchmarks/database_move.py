@@ -7,8 +7,6 @@ Needs a new lab from `molecule create -s growth`, and an idle computer. The comm
 artifacts/growth-commands.log.
 """
 
-from __future__ import annotations
-
 import argparse
 import shutil
 import uuid

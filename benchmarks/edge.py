@@ -8,8 +8,6 @@ round counts, since other programs only ever disturb. Run it in the environment 
 services`.
 """
 
-from __future__ import annotations
-
 import socket
 import ssl
 import sys

@@ -6,8 +6,6 @@
 The same server is on a plain and an encrypted network, and the runs alternate between them.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import re

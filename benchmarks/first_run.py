@@ -7,8 +7,6 @@ the task times of each run go to artifacts/first-run/.
 Needs what `bin/test` needs (a warm cache, root), and an idle computer.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import re

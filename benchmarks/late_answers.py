@@ -7,8 +7,6 @@ for two or eight seconds. It sleeps instead of working, so the figures hardly de
 computer. Run it in the environment of `bin/test services`.
 """
 
-from __future__ import annotations
-
 import sys
 import tempfile
 import threading

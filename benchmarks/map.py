@@ -5,8 +5,6 @@ reads a stand-in engine on loopback, in which one task is replaced every second.
 process's own processor time over wall time, so other work on the machine hardly counts.
 """
 
-from __future__ import annotations
-
 import argparse
 import base64
 import http.client

@@ -13,8 +13,6 @@ table of medians, and removes its two stacks. The output of each playbook ends w
 every task, and goes to artifacts/paired/.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

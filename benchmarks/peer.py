@@ -4,8 +4,6 @@ benchmarks/paired.py runs it with `pyinfra INVENTORY benchmarks/peer.py`. The fo
 the data holds the files that Ansible made: the same content is compared.
 """
 
-from __future__ import annotations
-
 import re
 import urllib.request
 from pathlib import Path

@@ -6,8 +6,6 @@
 A pause is the longest time without an acknowledged write, for the slowest client that stays up.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import statistics

@@ -7,8 +7,6 @@ One member runs in namespaces, as in tests/postgres. The memory is that of the l
 the command waits for: pgcluster, pgBackRest, pg_dump or pg_restore.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import statistics

@@ -9,8 +9,6 @@ writes their output and the time of each task to artifacts/scale/.
 Times are wall seconds; the nodes share the controller's processors. 30 nodes need about 5 GB.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -5,8 +5,6 @@ that is woken does not preempt the other (sched(7)). Machines inherit the policy
 Prints a Markdown table of wall seconds. Needs what benchmarks/site.py needs; takes three minutes.
 """
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

@@ -7,8 +7,6 @@ Takes about 8 minutes for three, and says on stderr what has run. Times are wall
 machine it runs on, with nothing else running.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

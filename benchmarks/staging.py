@@ -7,8 +7,6 @@ commands' output goes to artifacts/daily-commands.log.
 Needs what `bin/test` needs (a warm cache, root), and an idle computer.
 """
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 from statistics import median

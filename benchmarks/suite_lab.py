@@ -1,7 +1,5 @@
 """Point a benchmark's commands at the machines of a Molecule suite."""
 
-from __future__ import annotations
-
 import os
 
 from tests.machines.cluster import PROJECT

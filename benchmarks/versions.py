@@ -7,8 +7,6 @@ a memory figure is the controller's peak in one run.
 Needs a new lab from `molecule create`, and an idle controller. Prints a Markdown table.
 """
 
-from __future__ import annotations
-
 import argparse
 import itertools
 import time

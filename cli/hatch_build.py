@@ -3,8 +3,6 @@
 ansible-galaxy chooses the files, so `build_ignore` keeps a clone's secrets out of a wheel too.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tarfile

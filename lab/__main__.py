@@ -1,7 +1,5 @@
 """The command line of the lab; bin/lab starts it."""
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """Pin a running machine to a core of the host."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The recipes of other people's applications, which judge the collection's promises."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.container import Container

@@ -1,7 +1,5 @@
 """Base images under upstream's names, for Dockerfiles that the lab builds unedited."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.applications import minimal_system

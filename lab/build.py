@@ -1,7 +1,5 @@
 """Makes what a lab boots from, once, in the cache: system images and kernels."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Callable, Sequence

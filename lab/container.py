@@ -1,7 +1,5 @@
 """The recipe of one container image. Pure."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from lab.recipes import LEAN, SUITE

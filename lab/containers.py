@@ -1,7 +1,5 @@
 """The container images that the lab can make. Pure; a change makes a new one in the cache."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Whether a lab's nodes are virtual machines or containers."""
 
-from __future__ import annotations
-
 import os
 
 from lab import host

@@ -1,7 +1,5 @@
 """Which Docker Engine the lab's nodes run, if not the one of their image, and its image store."""
 
-from __future__ import annotations
-
 import json
 import os
 from dataclasses import dataclass, replace

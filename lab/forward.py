@@ -1,7 +1,5 @@
 """Serve a listening socket by passing every connection on: `lab.forward NAME ADDRESS:PORT FD`."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import socket

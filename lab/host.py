@@ -1,7 +1,5 @@
 """This computer: what it can do for a lab, where it gets Debian packages from, running programs."""
 
-from __future__ import annotations
-
 import fcntl
 import functools
 import os

@@ -1,7 +1,5 @@
 """Logging in to a lab's nodes: the keys, and the ssh command."""
 
-from __future__ import annotations
-
 import socket
 from pathlib import Path
 

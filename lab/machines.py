@@ -4,8 +4,6 @@ What runs is read from the system itself (processes, network namespace), never f
 process ids: so it is true after any crash, and no number of a dead process is ever used.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

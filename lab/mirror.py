@@ -1,7 +1,5 @@
 """The image mirror: layers are built once in the cache, and each lab serves those it names."""
 
-from __future__ import annotations
-
 import functools
 import gzip
 import hashlib

@@ -5,8 +5,6 @@ users of upstream's images. Debian has no Grafana and no Portainer: their stand-
 to start, as those programs do, and then answer HTTP.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.container import Container

@@ -1,7 +1,5 @@
 """What a lab consists of, computed from the inventory. Pure: nothing here touches the system."""
 
-from __future__ import annotations
-
 import ipaddress
 import json
 import re

@@ -1,7 +1,5 @@
 """The base images of the stack postgres."""
 
-from __future__ import annotations
-
 from lab.container import Container
 from lab.recipes import HERE, SUITE
 

@@ -1,7 +1,5 @@
 """What the systems and kernels are made of. Pure; a change here makes a new one in the cache."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from dataclasses import dataclass

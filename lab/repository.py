@@ -4,8 +4,6 @@ Its packages have Docker's names, version strings and paths, and hold Debian's b
 programs. A second repository has empty RPMs under the names that Rocky's own would have.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 import shutil

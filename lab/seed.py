@@ -1,7 +1,5 @@
 """The archive that a node unpacks at its first boot: what makes it different from the others."""
 
-from __future__ import annotations
-
 import io
 import tarfile
 import time

@@ -3,8 +3,6 @@
 They read the files that git tracks or would track, so a forgotten file in a working tree counts.
 """
 
-from __future__ import annotations
-
 import ast
 import graphlib
 import re

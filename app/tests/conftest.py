@@ -1,7 +1,5 @@
 """What the tests of the app share: a real Redis, a real imagebackend, and broken ones."""
 
-from __future__ import annotations
-
 import shutil
 import socket
 import socketserver

@@ -1,7 +1,5 @@
 """The page in a real browser: Debian's Chromium, headless. Screenshots go to artifacts/browser/."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """docker-compose.yml, on a machine of its own from the lab: up, page, picture, down."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Iterator

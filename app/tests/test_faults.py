@@ -1,7 +1,5 @@
 """With Redis or the imagebackend broken in every way, the page answers, and it recovers."""
 
-from __future__ import annotations
-
 import re
 import socket
 import threading

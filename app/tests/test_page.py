@@ -1,7 +1,5 @@
 """The page and the pictures, with a real Redis and a real imagebackend."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

@@ -1,7 +1,5 @@
 """The running process: start, stop, logs, metrics, memory, and all three services together."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """The parts that need no other service."""
 
-from __future__ import annotations
-
 import re
 import threading
 import time

@@ -5,8 +5,6 @@ A fork that ends late counts for the next task. The file named in TASK_STARTS ge
 when the task starts. The first row begins at the monotonic time TASK_TIMES_START, if that is set.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from pathlib import Path

@@ -18,8 +18,6 @@ result at once, appends it to artifacts/deploy-loop.jsonl, and ends with a Markd
 medians. The releases' output goes to artifacts/deploy-loop.log.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

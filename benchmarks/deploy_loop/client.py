@@ -1,7 +1,5 @@
 """The client that notices a release, and counts the requests that it loses."""
 
-from __future__ import annotations
-
 import http.client
 import threading
 import time
@@ -59,7 +57,7 @@ class Client:
             connection.request("GET", "/", headers={"Host": self._host})
             response = connection.getresponse()
             text = response.read().decode(errors="replace")
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return None
         self._connection = connection if connection.sock else None
         return text if response.status == http.HTTPStatus.OK else None

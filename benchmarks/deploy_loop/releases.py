@@ -1,7 +1,5 @@
 """The releases that are timed: the collection's, and the stand-in's."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex
@@ -92,7 +90,7 @@ def set_up(site: Any, again: bool) -> None:  # the tests' helpers have no types
 def _responds(site: Any, host: str) -> bool:
     try:
         return bool(site.get(name=host).status == 200)
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return False
 
 

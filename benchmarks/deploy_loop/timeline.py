@@ -1,7 +1,5 @@
 """Where the seconds of one release go: Ansible's tasks, and the engine's events."""
 
-from __future__ import annotations
-
 import csv
 import json
 import time

@@ -5,8 +5,6 @@ with 1 when an aim is missed. CPU is what the server used, all its threads and p
 system, so the load generator and other programs do not count. Every id is asked for once only.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import platform

@@ -1,7 +1,5 @@
 """The yardstick: Flask on the same server, answering every request with the same 1,000 bytes."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """Starting, loading and measuring the services; used by their tests and by the benchmarks."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """pydenticon behind Flask, on the same server as the imagebackend: /ID?size=PIXELS is a PNG."""
 
-from __future__ import annotations
-
 import os
 from importlib import import_module
 

@@ -17,8 +17,6 @@ The files are all that have `services:` and `deploy:`, at most four of a reposit
 whose names have "stack" or "swarm" in them.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 import shutil

@@ -11,8 +11,6 @@ FOLDER has a clone of each as OWNER/NAME:
 The exit code is 1 if a project is wrong without a message, or if fewer than 24 in 30 work.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -3,8 +3,6 @@
 Nothing here imports the collection: a rule that it lacks must not be missing from its judge too.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -6,8 +6,6 @@ It needs no machines. It counts the CPU time of ansible-playbook and its childre
 on the computer changes little, and ends with 1 if 200 services take more than ten times as much.
 """
 
-from __future__ import annotations
-
 import json
 import resource
 import subprocess

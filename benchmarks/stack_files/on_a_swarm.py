@@ -10,8 +10,6 @@ health checks, and labels of nodes, drivers and reserved resources are left out.
 created before. The program prints a line for each file and ends with 1 if one did not run.
 """
 
-from __future__ import annotations
-
 import csv
 import hashlib
 import re

@@ -1,7 +1,5 @@
 """Ansible's options that select a cluster and give access to it."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Mapping

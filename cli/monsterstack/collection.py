@@ -1,7 +1,5 @@
 """The collection that is installed with the command, and the parts of it that the command uses."""
 
-from __future__ import annotations
-
 import inspect
 import json
 from pathlib import Path

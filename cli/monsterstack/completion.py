@@ -1,7 +1,5 @@
 """Complete values in the shell, from the table and the project's files. No host is contacted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Ask before a destructive command runs."""
 
-from __future__ import annotations
-
 import os
 import sys
 from dataclasses import replace

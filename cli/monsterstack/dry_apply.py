@@ -1,7 +1,5 @@
 """Let one `apply --dry-run` name every rejection, although a playbook ends at its first."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

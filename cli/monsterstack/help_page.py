@@ -1,7 +1,5 @@
 """The layout of a command's help: its examples, and then its options under headings."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any

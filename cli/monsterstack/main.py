@@ -1,7 +1,5 @@
 """The tree of subcommands."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Run the playbook of a request."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

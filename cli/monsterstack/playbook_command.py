@@ -1,7 +1,5 @@
 """Build the Click command of a playbook from the table of extra variables."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Find the user's project, and read its Ansible settings."""
 
-from __future__ import annotations
-
 import configparser
 import os
 import re

@@ -1,7 +1,5 @@
 """Turn a subcommand's arguments and options into validated extra variables."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

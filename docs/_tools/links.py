@@ -4,8 +4,6 @@ Each linked file of the repository becomes a page below repository/: Markdown as
 file as a code listing.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Takes docs/images/prometheus-*.png from a lab that runs the stacks edge and monitoring."""
 
-from __future__ import annotations
-
 import argparse
 import base64
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Run a command in a terminal, and write its output as an asciicast: recording.py FILE CMD..."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

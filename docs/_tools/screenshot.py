@@ -1,7 +1,5 @@
 """Takes docs/images/status.png: the status page of the tests' sample cluster, in Chromium."""
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

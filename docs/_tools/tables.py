@@ -3,8 +3,6 @@
 A page marks a table with `<!-- generated: NAME -->` and `<!-- end -->`. Run by bin/docs.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import sys

@@ -5,8 +5,6 @@ command's output, with `…` for any text. `<!-- fails -->` above a block expect
 fail, and `<!-- not run -->` leaves the block out. Exported variables carry over between commands.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import shutil

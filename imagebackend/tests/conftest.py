@@ -1,7 +1,5 @@
 """What the tests of the imagebackend share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

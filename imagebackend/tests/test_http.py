@@ -1,7 +1,5 @@
 """The HTTP interface, asked over a real connection."""
 
-from __future__ import annotations
-
 from io import BytesIO
 from urllib.parse import quote
 

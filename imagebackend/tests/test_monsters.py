@@ -1,7 +1,5 @@
 """The pictures: the same for ever, many, and equal in every format."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import re

@@ -1,7 +1,5 @@
 """The running process: start, stop, logs, metrics, memory."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """The OpenAPI document is true: schemathesis tries what it promises, and what it forbids."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import schemathesis

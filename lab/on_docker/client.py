@@ -1,7 +1,5 @@
 """The user's `docker` command. Files reach Docker through its standard input alone."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

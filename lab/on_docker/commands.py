@@ -1,7 +1,5 @@
 """What the driver asks of Docker, and what it cannot do. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The images on the user's Docker: the nodes' own, and those that the mirror serves."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

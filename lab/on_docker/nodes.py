@@ -1,7 +1,5 @@
 """A lab of containers: the same verbs as lab.machines has. What runs is read from Docker."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import shutil

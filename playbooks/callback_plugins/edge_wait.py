@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Ansible loads each callback beside a playbook by itself; this one follows the edge's release."""
 
-from __future__ import annotations
-
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.edge.wait import CallbackModule
 
 __all__ = ["CallbackModule"]

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """credentials_plan: see the module of that name for its documentation."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Mapping
 from pathlib import Path
@@ -249,6 +247,6 @@ def _unusable_files(here: Here, wanted: Wanted) -> dict[str, str]:
         try:
             if not Path(here.path(name)).read_text(encoding="utf-8").strip():
                 wrong[name] = "it is empty"
-        except (OSError, UnicodeDecodeError):
+        except OSError, UnicodeDecodeError:
             wrong[name] = "it cannot be read"
     return wrong

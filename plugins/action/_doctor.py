@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """doctor: see the module of that name for its documentation."""
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import asdict, replace

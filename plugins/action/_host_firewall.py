@@ -5,8 +5,6 @@
 The connection over which they were loaded proves nothing: established ones stay open.
 """
 
-from __future__ import annotations
-
 import time
 from typing import Any
 

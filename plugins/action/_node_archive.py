@@ -5,8 +5,6 @@
 Files go through the connection itself, so they never have to fit into memory.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from pathlib import Path

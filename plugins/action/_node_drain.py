@@ -5,8 +5,6 @@
 The module waits on the manager, and renews the locks of this run meanwhile.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """_project_backups: see the module of that name for its documentation."""
 
-from __future__ import annotations
-
 import json
 import os
 import secrets
@@ -126,7 +124,7 @@ class ActionModule(ControllerAction):
     def _ask(self, name: str) -> str:
         try:
             return str(self._display.prompt_until(f"{name} (hidden):", private=True).decode())
-        except (AnsiblePromptInterrupt, AnsiblePromptNoninteractive):
+        except AnsiblePromptInterrupt, AnsiblePromptNoninteractive:
             return ""
 
     def _advice(self, new: dict[str, Any]) -> list[str]:

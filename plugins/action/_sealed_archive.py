@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """sealed_archive: see the module of that name for its documentation."""
 
-from __future__ import annotations
-
 import shutil
 import tarfile
 from collections.abc import Mapping

@@ -6,8 +6,6 @@ Only the controller can see whether a playbook that took a lock here is still th
 process of the controller can renew a lock while images are built.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import time

@@ -5,8 +5,6 @@
 meta/runtime.yml gives this action to the other modules that copy volumes too.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ..plugin_utils.backup.zipped_program import zipped_program

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """stack_verdict: see the module of that name for its documentation."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ..plugin_utils.edge import wait as edge_wait

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What the modules do with --check and --diff, and where they run."""
 
-from __future__ import annotations
-
 
 class ModuleDocFragment:
     """The attributes; a module that changes something says itself what it supports."""

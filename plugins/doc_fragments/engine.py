@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What is said of every module that asks the Docker Engine: ENGINE_OPTIONS of engine/client.py."""
 
-from __future__ import annotations
-
 
 class ModuleDocFragment:
     """The way to the engine."""

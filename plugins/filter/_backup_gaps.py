@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _backup_gaps; module_utils/backup/report.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _backup_gaps
 short_description: "[PRIVATE] Warnings about the data that no backup takes"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter backup_timers."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _backup_timers
 short_description: "[PRIVATE] What a host needs for scheduled backups"

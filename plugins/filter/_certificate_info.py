@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _certificate_info."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _certificate_info
 short_description: "[PRIVATE] A PEM certificate's C(subject_alt_name) and C(not_after)"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _docker_error; module_utils/model/redaction.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _docker_error
 short_description: "[PRIVATE] Why a task failed, without environment values"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _engine_plan; module_utils/hosts/engine_plan.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _engine_plan
 short_description: "[PRIVATE] What the Docker Engine needs on a host"

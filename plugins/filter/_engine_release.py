@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _engine_release; module_utils/hosts/packages.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _engine_release
 short_description: "[PRIVATE] The version of Docker Engine to install"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _expired_nodes."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _expired_nodes
 short_description: "[PRIVATE] The nodes whose certificates need an extension"

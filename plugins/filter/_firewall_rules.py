@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _firewall_rules; module_utils/hosts/firewall.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _firewall_rules
 short_description: "[PRIVATE] The rules of a node's firewall, as nftables reads them"

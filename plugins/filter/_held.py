@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _held; module_utils/release/outage.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _held
 short_description: "[PRIVATE] A stack file with the temporary settings for an outage"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _import_plan; module_utils/volumes/imports.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _import_plan
 short_description: "[PRIVATE] Decide which node gets the data of an import"

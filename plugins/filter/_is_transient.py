@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _is_transient; module_utils/engine/transient.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _is_transient
 short_description: "[PRIVATE] Whether a failed deployment is worth another attempt"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _load_plan; module_utils/backup/instance_data.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _load_plan
 short_description: "[PRIVATE] Decide which of production's data an instance gets"

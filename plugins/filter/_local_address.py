@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _local_address; module_utils/model/addresses.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _local_address
 short_description: "[PRIVATE] An address that a host itself has"

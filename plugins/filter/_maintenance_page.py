@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _maintenance_page; module_utils/stackfile/routes.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _maintenance_page
 short_description: "[PRIVATE] Labels that lead a stack's visitors to the edge's own page"

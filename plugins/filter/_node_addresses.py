@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _node_addresses; module_utils/model/hosts.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _node_addresses
 short_description: "[PRIVATE] The address by which each node is known"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _node_set; module_utils/model/addresses.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _node_set
 short_description: "[PRIVATE] Every address by which a packet of a node may come"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _node_specs; module_utils/model/hosts.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _node_specs
 short_description: "[PRIVATE] What the inventory says of every node"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Whether the nodes that a manager lists already match the inventory."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _nodes_as_wanted
 short_description: "[PRIVATE] Whether all nodes have the wanted labels and availability"

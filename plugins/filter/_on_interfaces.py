@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _on_interfaces; module_utils/model/addresses.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _on_interfaces
 short_description: "[PRIVATE] Virtual IPs with the interface that is in their network"

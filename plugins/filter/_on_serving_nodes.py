@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _on_serving_nodes; module_utils/rollout/ports.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _on_serving_nodes
 short_description: "[PRIVATE] A smoke test or a probe for the nodes that have its port"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _probe_part; module_utils/probe/sender.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _probe_part
 short_description: "[PRIVATE] The probe for one part of a run"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _registry_address; module_utils/model/registries.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _registry_address
 short_description: "[PRIVATE] The address of the registry for built images"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _registry_container; module_utils/registry/plan.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _registry_container
 short_description: "[PRIVATE] The image of the cluster's registry, and its settings"

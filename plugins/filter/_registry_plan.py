@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _registry_plan; module_utils/registry/plan.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _registry_plan
 short_description: "[PRIVATE] What the registry needs on a host"

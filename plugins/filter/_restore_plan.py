@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _restore_plan; module_utils/backup/restores.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _restore_plan
 short_description: "[PRIVATE] Decide which backup of a volume is restored on which node"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _secret_names; plugin_utils/stackfile/secret_values.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _secret_names
 short_description: "[PRIVATE] The names that secrets have in Swarm"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _snapshot_lines; module_utils/backup/report.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _snapshot_lines
 short_description: "[PRIVATE] The snapshots of a repository as a table"

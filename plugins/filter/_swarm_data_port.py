@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _swarm_data_port; module_utils/model/hosts.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _swarm_data_port
 short_description: "[PRIVATE] The UDP port of the cluster's overlay networks"

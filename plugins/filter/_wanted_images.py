@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The filter _wanted_images; module_utils/images/resolution.py implements it."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _wanted_images
 short_description: "[PRIVATE] The images of a release that have to be asked for"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The help text for the playbooks and their extra variables."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _explained
 short_description: "[PRIVATE] Explain the playbooks and their extra variables"

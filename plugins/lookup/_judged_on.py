@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The hosts that validate the command line. It is evaluated even if options skip all tasks."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _judged_on
 short_description: "[PRIVATE] The hosts of the play that judges the command line"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A plain stack file with its variables filled in, and its secrets and configs."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _plain_stack
 short_description: "[PRIVATE] A plain stack file, with the files that it names"

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find a stack's definition.yml, and validate it before anything in it is evaluated."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _stack_file
 short_description: "[PRIVATE] The file that says what a stack is made of"
@@ -180,7 +178,7 @@ def _state(file: Path) -> tuple[int, ...]:
     """Return (inode, mtime, size) to detect changes of a file, or () if it is missing."""
     try:
         about = file.stat()
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return (0,) if file.name == FILE and file.is_symlink() else ()
     except OSError:
         # The file exists, and reading it will report the error.

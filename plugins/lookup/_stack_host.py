@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Build the arguments of add_host that give each stack its own alias of one manager."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _stack_host
 short_description: "[PRIVATE] Arguments of add_host for a host that stands for a stack"

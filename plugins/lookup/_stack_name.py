@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The stack's name, which stands in the paths of files that Ansible reads before any task runs."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _stack_name
 short_description: "[PRIVATE] The name of the stack that was asked for"

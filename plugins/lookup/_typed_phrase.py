@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """An extra variable that may contain spaces and braces, exactly as it was passed with -e."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _typed_phrase
 short_description: "[PRIVATE] An extra variable as it was typed, with spaces and braces"

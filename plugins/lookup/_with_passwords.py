@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A stack file with the passwords of its databases; see module_utils/model/passwords.py."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: _with_passwords
 short_description: "[PRIVATE] A stack file with the passwords of its databases"

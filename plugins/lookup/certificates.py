@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The certificates that the stack `edge` serves: user-supplied, or from a private CA."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: certificates
 author: The monsterstack.swarm contributors (@monsterstack)

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A password that is made once and kept on the controller, except in a dry run."""
 
-from __future__ import annotations
-
 DOCUMENTATION = r"""
 name: credential
 author: The monsterstack.swarm contributors (@monsterstack)

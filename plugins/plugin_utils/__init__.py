@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Code that runs only on the controller. Its first import turns the bytecode cache on."""
 
-from __future__ import annotations
-
 from . import controller_cache
 
 controller_cache.install()

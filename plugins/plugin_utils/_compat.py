@@ -5,8 +5,6 @@
 Any ansible-core release may change these. tests/unit/runtime/test_compat.py has their contracts.
 """
 
-from __future__ import annotations
-
 import copy
 import gc
 import inspect

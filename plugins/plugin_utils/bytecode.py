@@ -7,8 +7,6 @@ controller_cache.py uses this file on the controller. node_cache.py copies it to
 `usercustomize.py`, so it imports only the standard library.
 """
 
-from __future__ import annotations
-
 import gc
 import hashlib
 import marshal

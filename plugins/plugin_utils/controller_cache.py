@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Import the collection's library from cached bytecode. Ansible's own loader keeps none."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Sequence

@@ -3,8 +3,6 @@
 The JSON files are committed, so that a release needs no SDK. A test compares them with this source.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from pathlib import Path

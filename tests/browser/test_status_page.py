@@ -1,7 +1,5 @@
 """The status page in a real browser: Chromium, headless. Screenshots go to artifacts/browser/."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 It is Debian's pebble, with a name server that leads every name to one address.
 """
 
-from __future__ import annotations
-
 import datetime
 import json
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The edge as its stack file has it, for the loopback: without a swarm, with routes as a file."""
 
-from __future__ import annotations
-
 import datetime
 import http.client
 import json

@@ -3,8 +3,6 @@
 The authority is Debian's pebble. All of it is on the loopback; each node has an address of its own.
 """
 
-from __future__ import annotations
-
 import datetime
 import importlib.util
 import json

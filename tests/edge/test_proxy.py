@@ -1,7 +1,5 @@
 """The settings of the edge's own stack file, in a real Traefik and HAProxy on the loopback."""
 
-from __future__ import annotations
-
 import base64
 import socket
 import ssl

@@ -1,7 +1,5 @@
 """The lab itself, on real machines: every verb, and that nothing stays behind."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

@@ -1,7 +1,5 @@
 """The pure parts of the lab: reading an inventory, command lines, rules, recipes."""
 
-from __future__ import annotations
-
 import copy
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Waiting for machines that start: a dead one is told from one that is only being loaded."""
 
-from __future__ import annotations
-
 import threading
 import time
 from pathlib import Path

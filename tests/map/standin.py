@@ -1,7 +1,5 @@
 """A stand-in for a manager's engine on loopback, with responses shaped like Docker's."""
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import copy

@@ -1,7 +1,5 @@
 """The bundled dashboards, and the job that validates everybody's."""
 
-from __future__ import annotations
-
 import json
 import runpy
 import shutil

@@ -1,7 +1,5 @@
 """The Alertmanager configuration of stacks/monitoring, run by the real programs on loopback."""
 
-from __future__ import annotations
-
 import contextlib
 import email
 import email.policy

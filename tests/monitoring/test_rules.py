@@ -1,7 +1,5 @@
 """The alerts and the service discovery of stacks/monitoring, run by the real promtool."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import threading

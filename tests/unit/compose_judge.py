@@ -4,8 +4,6 @@ Compose normalises both sides. Each setting must arrive, arrive in Swarm's form,
 finding. The rules for Swarm's forms share no code with the translation.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Fixtures for all unit tests, and the selection of bin/test quick."""
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

@@ -1,7 +1,5 @@
 """Archives as versions before age wrote them, for the tests of those that still read them."""
 
-from __future__ import annotations
-
 import base64
 import os
 

@@ -4,8 +4,6 @@
 stopped is `summarise_engine` and `summarise_swarm` of what such a machine said.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 from pathlib import Path

@@ -5,8 +5,6 @@ stack_lint, stack_secrets, private_file or docker_swarm_service, the function th
 module's work notes its call and answers from the same table as stand_ins.py.
 """
 
-from __future__ import annotations
-
 SHARED = """
 import json
 import os

@@ -1,7 +1,5 @@
 """Fixtures that run real modules against a mock engine."""
 
-from __future__ import annotations
-
 import json
 import re
 import socketserver

@@ -1,7 +1,5 @@
 """Docker Compose as the oracle for what Docker's client lacks: .env, include and extends."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """ansible-playbook as a user calls it in the checkout, for tests without machines."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

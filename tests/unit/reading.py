@@ -1,7 +1,5 @@
 """Read a stack's files with the plugins' own functions, without starting a playbook."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

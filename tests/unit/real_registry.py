@@ -4,8 +4,6 @@ Both are Debian's packages, unpacked into a folder of the test: nothing is insta
 service is the one of the distribution project's "Token Authentication Specification".
 """
 
-from __future__ import annotations
-
 import base64
 import fcntl
 import io

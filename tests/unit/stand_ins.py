@@ -4,8 +4,6 @@ A stand-in is an action plugin of the module's name. It notes what it was asked 
 table, so that a test sees in which order and with what arguments the tasks work.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """What swarm_info returns of two invented clusters: one that is well, one that is not."""
 
-from __future__ import annotations
-
 from typing import Any
 
 NOW = 1795560000.0  # 2026-11-24T22:40:00Z

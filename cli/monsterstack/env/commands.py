@@ -1,7 +1,5 @@
 """The arguments, prompts and output of `env list`, `env set` and the other `env` commands."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Pass a request to Ansible, which reads the inventory and its vaults. No host is contacted."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

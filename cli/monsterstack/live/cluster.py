@@ -1,7 +1,5 @@
 """Find a manager, or a service's container, on the nodes that respond."""
 
-from __future__ import annotations
-
 import queue
 import threading
 from collections.abc import Callable, Iterable, Sequence

@@ -3,8 +3,6 @@
 Each command imports its own module when it runs, so that the others start faster.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

@@ -1,7 +1,5 @@
 """Write downloads into a private folder that git ignores. A download appears only when complete."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import shutil

@@ -1,7 +1,5 @@
 """`exec` and `shell`: connect the user's terminal or pipes to a command in a container."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import select

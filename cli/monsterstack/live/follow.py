@@ -1,7 +1,5 @@
 """`logs -f`: merge the logs that each node sends, and resume after a lost connection."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import queue

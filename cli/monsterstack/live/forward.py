@@ -1,7 +1,5 @@
 """`forward`: relay a local port into the network namespace of a service's task."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import socket

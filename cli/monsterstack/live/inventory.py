@@ -1,7 +1,5 @@
 """Ask Ansible how to reach the nodes, and cache a response that has no secrets."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """`run`: a job that copies a service's task, and exists only while the command runs."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Sequence

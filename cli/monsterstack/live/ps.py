@@ -1,7 +1,5 @@
 """`ps`: a stack's tasks as a manager knows them, or else the nodes' running containers."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass

@@ -1,7 +1,5 @@
 """`volume files` and `volume download`: read parts of the backups through a manager."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 import shlex

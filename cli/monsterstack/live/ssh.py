@@ -1,7 +1,5 @@
 """Start node_program.py on a node through SSH and sudo, and exchange frames with it."""
 
-from __future__ import annotations
-
 import atexit
 import contextlib
 import hashlib

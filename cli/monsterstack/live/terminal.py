@@ -1,7 +1,5 @@
 """The user's terminal, pipes and signals."""
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import os

@@ -1,7 +1,5 @@
 """`top`: the figures of stats.yml for a stack's tasks."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import stats

@@ -1,7 +1,5 @@
 """What `ps` and `top` share: asking every node, and printing once or repeatedly."""
 
-from __future__ import annotations
-
 import json
 import os
 import threading

@@ -12,7 +12,7 @@ import sys
 from collections.abc import Mapping
 from dataclasses import fields, is_dataclass
 from enum import Enum, EnumMeta
-from typing import Any, TypeVar, cast
+from typing import Any, TypeVar, Union, cast, get_args, get_origin
 
 T = TypeVar("T")
 
@@ -27,14 +27,21 @@ def decode(cls: type[T], data: Mapping[str, Any]) -> T:
 
     Raises TypeError for a missing field, and ValueError for a value that an enum does not have.
     """
-    # Python 3.9 cannot evaluate the annotation `X | None`, so classes are found by name.
-    classes = vars(sys.modules[cls.__module__])
     values = {}
     for field in fields(cast("Any", cls)):
         if field.name in data:
-            kind = classes.get(str(field.type).removesuffix(" | None"))
-            values[field.name] = _decode_value(kind, data[field.name])
+            values[field.name] = _decode_value(_field_class(cls, field.type), data[field.name])
     return cls(**values)
+
+
+def _field_class(cls: type, annotation: Any) -> Any:
+    """Return X for the annotations `X` and `X | None`."""
+    if isinstance(annotation, str):
+        # Python 3.9 cannot evaluate `X | None`, so the nodes' code has annotations as text.
+        return vars(sys.modules[cls.__module__]).get(annotation.removesuffix(" | None"))
+    if get_origin(annotation) is Union and get_args(annotation)[1:] == (type(None),):
+        return get_args(annotation)[0]
+    return annotation
 
 
 def _encode_value(value: Any) -> Any:

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Decide which passwords belong to a database or a tool that only its own stack can reach."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Sequence

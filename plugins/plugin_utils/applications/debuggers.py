@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find the debuggers and debug pages that show an application's code and secrets to any client."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read the commands that a service runs, and find a development server among them."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

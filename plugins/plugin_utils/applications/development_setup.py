@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Say what a service needs on a server if only a mount gives it the project's files."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

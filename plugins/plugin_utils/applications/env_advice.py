@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Advise `monsterstack env set` for a value in an env file, which on the disk is the laptop's."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

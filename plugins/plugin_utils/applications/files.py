@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Choose the Compose files that describe an application on a server."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator, Sequence

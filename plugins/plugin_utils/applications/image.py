@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read from a Dockerfile what its image runs, and which files of the context it has."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Mapping

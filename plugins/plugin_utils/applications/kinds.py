@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Recognise the services and ports that clients must not reach."""
 
-from __future__ import annotations
-
 from ...module_utils.stackfile import exposure
 from ...module_utils.stackfile.compose import Port
 from .model import Service

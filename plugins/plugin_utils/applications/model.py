@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """An application's services as Compose reads them, with the file and line of each setting."""
 
-from __future__ import annotations
-
 import io
 import os
 import re

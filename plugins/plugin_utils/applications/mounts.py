@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Tell the mounts that bring source code into a container from those that hold data."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 import re

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Name the values that an application may need on a server, and that only its user knows."""
 
-from __future__ import annotations
-
 import re
 
 from ...module_utils.model.secret_names import last_word

@@ -6,8 +6,6 @@ Only the mounts for development are left out. Until version 1.2, `init` left the
 that replaces the user's, so such a list also lacks every later mount.
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

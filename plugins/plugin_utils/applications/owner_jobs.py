@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Recognise the jobs with which `init` gives volumes to a service's user, and keep their result."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read what an application's own reverse proxy does, from its labels or its configuration."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find the project's files at their paths in a container: copied, mounted, or given as configs."""
 
-from __future__ import annotations
-
 import glob
 import os
 import posixpath
@@ -78,7 +76,7 @@ class ContainerFiles:
         parts, paths = posixpath.normpath(pattern).split("/"), set()
         for layer in self._layers:
             own = layer.target.rstrip("/").split("/")
-            if len(own) > len(parts) or not all(map(fnmatchcase, own, parts)):
+            if len(own) > len(parts) or not all(map(fnmatchcase, own, parts, strict=False)):
                 continue
             if not (rest := "/".join(parts[len(own) :])):
                 paths.add(layer.target)

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """List the secrets that are empty or that others can know, with one command that sets them."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Judge a secret by its origin: a value that git or an example has is known."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find the secrets that a service gets: in variables, URLs, its command and Compose's `secrets`."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find every place that has a secret, and make a new one."""
 
-from __future__ import annotations
-
 import base64
 import re
 import secrets

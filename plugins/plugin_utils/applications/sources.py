@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read a bounded part of a folder with an application's sources."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections import deque

@@ -6,8 +6,6 @@
 that opens such a file gets production's copy as a Swarm secret at the same place.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import posixpath

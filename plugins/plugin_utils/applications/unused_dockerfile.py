@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find a service whose image its author builds by hand, from a Dockerfile that no service names."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterator
 

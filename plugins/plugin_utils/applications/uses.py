@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find what an application stores, reads and shares through a mount of its sources."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 import re

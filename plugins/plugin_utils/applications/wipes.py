@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find the commands that empty a database whenever a task starts, or a release runs its job."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

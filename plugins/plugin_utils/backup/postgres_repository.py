@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Derive the repository of the stack postgres from restic's, or say why there is none."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Mapping

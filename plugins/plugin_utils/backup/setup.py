@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Work out the inventory variables for a backup repository and its login."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import tempfile

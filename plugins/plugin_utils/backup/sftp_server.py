@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Ask an SFTP server for what pgBackRest needs and restic does not: a full path, and all keys."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Pack the program of the role volume_backup for module_utils/backup/archive_dumps.py."""
 
-from __future__ import annotations
-
 import base64
 import io
 import zipfile

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Let a further run read the files of a database's move, which a dry run does not write."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Mapping, Sequence

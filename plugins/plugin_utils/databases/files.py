@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Plan the files with which a database of the stack postgres replaces a Compose service."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence
@@ -86,7 +84,7 @@ class Replacement:
         """Return the other services of an override file. Raises ValueError."""
         try:
             services = yaml.load(override, yaml.BaseLoader)["services"]
-        except (yaml.YAMLError, LookupError, TypeError):
+        except yaml.YAMLError, LookupError, TypeError:
             raise ValueError(f"{self.file}: it is no Compose file. Correct or delete it.") from None
         return [name for name in services if name != self.service]
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Predict whether the stack postgres can take a database, before its image is built."""
 
-from __future__ import annotations
-
 import re
 
 from ...module_utils.postgres.database_copy import Database, Target

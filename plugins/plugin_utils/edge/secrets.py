@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Label the edge's secrets with their host names, which edge/state.py reads."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ...module_utils.edge import certificates

@@ -6,8 +6,6 @@ Only independent stacks (independence.py) can be ahead of it. A task cannot see 
 progress, so a callback keeps a file for as long as the edge's release lasts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -8,8 +8,6 @@ A secret's file once lacked the stack's name, and is read as it is. It cannot be
 any variable may look up a credential, so only that lookup knows which stack uses which file.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Collection

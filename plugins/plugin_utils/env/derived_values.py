@@ -5,8 +5,6 @@
 Names and shapes decide, and in doubt a value is left empty. staging_env/lint.py judges the result.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read and write files of variables that ansible-vault encrypts."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys
@@ -68,7 +66,7 @@ def read(path: Path, project: Path | None = None, may_be_plain: bool = False) ->
     try:
         text = _vault("decrypt", text, project) if is_encrypted else text
         return dict(yaml.load(text, _Loader) or {})
-    except (yaml.YAMLError, TypeError):
+    except yaml.YAMLError, TypeError:
         # The parser's message would quote a secret.
         raise ValueError(f"{path} holds no variables. Fix it with ansible-vault edit.") from None
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The lines of `env list`: what the services get, grouped by the place that sets it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

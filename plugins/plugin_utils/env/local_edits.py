@@ -7,8 +7,6 @@ last compared, so that a change in the vault never looks like an edit on the dis
 file is no edit, and neither is a copy of the example or an emptied file.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Recognise a dotted word, such as shop.settings.dev, as the name of a project's own module."""
 
-from __future__ import annotations
-
 import glob
 import os
 from dataclasses import dataclass

@@ -6,8 +6,6 @@ A service may have another value on purpose. It shows that by a value that diffe
 file's, while another service that matters as much reads that file's value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 

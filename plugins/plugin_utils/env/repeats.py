@@ -6,8 +6,6 @@ Two unrelated secrets may be equal, such as two placeholders. So only a URL that
 password changes by itself, and any other value needs consent.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from urllib.parse import quote, unquote

@@ -6,8 +6,6 @@ Ansible logs arguments and results, and other users can read command lines, so v
 path. The command imports this file, so it must not import Ansible.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from enum import StrEnum
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Store a stack's env files in its vault file."""
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

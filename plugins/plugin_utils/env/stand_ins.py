@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find the values on a disk that stand in for a live secret: empty, a placeholder, an example's."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

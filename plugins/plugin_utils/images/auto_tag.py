@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Derive a release's tag from the sources of its images."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 from collections.abc import Mapping

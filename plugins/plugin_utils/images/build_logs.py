@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Mask a build's log like a task's. BuildKit expands the arguments in the titles of its steps."""
 
-from __future__ import annotations
-
 import base64
 
 from ...module_utils.images.supply_order import Order

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read the build contexts on the controller, and pack what a builder lacks of them."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json
@@ -162,7 +160,7 @@ class Memory:
         try:
             found = json.loads(self._file(name).read_bytes())
             return {str(path): str(entry) for path, entry in found.items()}
-        except (OSError, ValueError, AttributeError):
+        except OSError, ValueError, AttributeError:
             return {}
 
     def write(self, name: str, manifest: Manifest) -> None:

@@ -6,8 +6,6 @@ The manager identifies the builds. The builder builds and saves the images, and 
 pushes and tags them. Each host has its own task, so a Handover waits in the run's temporary folder.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Sequence

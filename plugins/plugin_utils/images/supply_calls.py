@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Send an Order to a builder, with the sources that it lacks. An edit takes one call."""
 
-from __future__ import annotations
-
 import base64
 import json
 import tempfile
@@ -154,9 +152,9 @@ def read_request(values: Variables, dry: bool) -> ImageRequest:
     inputs: dict[str, Any] = {}
     for field in fields(ImageInputs):
         value = read(field.name)
-        if field.type == "str":
+        if field.type is str:
             inputs[field.name] = "" if value is None else str(value)
-        elif field.type == "bool":
+        elif field.type is bool:
             inputs[field.name] = boolean(value)
         elif value:
             # The copy has no lazy containers, which would be evaluated at each access.

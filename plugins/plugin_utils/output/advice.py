@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Commands in messages, completed so that they mean the cluster and the stack of this run."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from pathlib import Path

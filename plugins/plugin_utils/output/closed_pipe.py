@@ -7,8 +7,6 @@ that thread, and the run then waits forever with its locks held. Exiting would i
 so the remaining output is discarded instead.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable

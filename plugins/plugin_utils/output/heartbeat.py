@@ -6,8 +6,6 @@ playbooks/callback_plugins loads it with any configuration. The callback `concis
 that it also covers playbooks of users.
 """
 
-from __future__ import annotations
-
 import atexit
 import re
 import sys

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Name the releases that a run leaves without a verdict, and the commands that finish them."""
 
-from __future__ import annotations
-
 import atexit
 import os
 import shlex

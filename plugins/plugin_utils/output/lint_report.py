@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The lint's report file and notices, on the controller."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Mapping, Sequence

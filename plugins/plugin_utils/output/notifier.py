@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Sends the notifications of a run when it has ended, so that no receiver can affect a release."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import threading

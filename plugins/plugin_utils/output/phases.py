@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Tracks which phase a first site.yml is in."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 # The phases after preflight, by the tag of their tasks, in the order of site.yml.

@@ -8,8 +8,6 @@ has them for machines: as a list, and of a refusal only where somebody can read 
 for people would print it again. The callback `concise` prints a refusal itself, when the run ends.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Mapping, Sequence
 from functools import partial

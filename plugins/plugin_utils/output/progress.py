@@ -6,8 +6,6 @@ Each task is a process of its own. The heartbeat runs in the main process, and r
 write into the run's temporary folder. module_utils/engine/progress.py is the module's side.
 """
 
-from __future__ import annotations
-
 import contextvars
 import copy
 import json

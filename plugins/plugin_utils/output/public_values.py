@@ -6,8 +6,6 @@ Ansible prints $REDACTED$ for each value of a vault file, wherever it appears. B
 also lists the names of variables, and 00-cluster.yml has settings such as a port or a user.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Ask questions in the middle of a run."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Reports that a playbook leaves on the controller."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

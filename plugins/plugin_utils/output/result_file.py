@@ -6,8 +6,6 @@ playbooks/callback_plugins imports this callback. Ansible loads that folder with
 whenever one of the playbooks is run or imported.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import time

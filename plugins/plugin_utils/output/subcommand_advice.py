@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Rewrite advice that names playbooks and extra variables for users of the command monsterstack."""
 
-from __future__ import annotations
-
 import re
 import shlex
 

@@ -5,8 +5,6 @@
 The command imports this file at every start, so it must not import Ansible.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Mapping, Sequence

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The context of a run, read from a task's variables: what the lookup `_context` returns."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import os

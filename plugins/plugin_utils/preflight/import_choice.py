@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Ask about the local data of new volumes before the run installs or builds anything."""
 
-from __future__ import annotations
-
 from ansible.utils.display import Display
 
 from ...module_utils.model.run import flag

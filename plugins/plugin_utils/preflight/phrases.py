@@ -6,8 +6,6 @@ Ansible reads `-e 'grep=connection refused'` as the word `grep=connection` and a
 gets, and what has a `=` in it (`-e 'cmd=env A=b ls'`) sets a variable of the run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Keep an older checkout from ending or weakening a protection; see protections/settings.py."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping
@@ -260,7 +258,7 @@ class Protections:
     def _last(self) -> dict[str, dict[str, Any]]:
         try:
             return dict(json.loads(self._file.read_text("utf-8")))
-        except (OSError, TypeError, ValueError):
+        except OSError, TypeError, ValueError:
             return {}
 
     def _key(self, wish: Wish) -> str:

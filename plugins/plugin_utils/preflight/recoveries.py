@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Keep a release from starting a stack before a recovery has brought its data back."""
 
-from __future__ import annotations
-
 from ...module_utils.model.check_names import skipped
 from ...module_utils.model.findings import Finding, error, warning
 from ...module_utils.model.run import flag

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Keep other runs from starting services before a dead node's data and images are back."""
 
-from __future__ import annotations
-
 from ...module_utils.engine.replacement_record import Replacement
 from ...module_utils.model.api import Api
 from ...module_utils.model.check_names import skipped

@@ -5,8 +5,6 @@
 Vault files are decrypted in memory only.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re
@@ -201,7 +199,7 @@ def _find(value: object, keys: Keys, setting: Setting) -> Iterator[str]:
     if keys and setting.matches(keys):
         try:
             yield json.dumps([keys, value], sort_keys=True, default=str)
-        except (AnsibleError, TypeError):  # a value of another vault, or keys of mixed types
+        except AnsibleError, TypeError:  # a value of another vault, or keys of mixed types
             yield json.dumps(keys)
     elif isinstance(value, Mapping):
         for key, inner in value.items():

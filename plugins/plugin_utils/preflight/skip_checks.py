@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read which checks a run may pass, for the actions that validate."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

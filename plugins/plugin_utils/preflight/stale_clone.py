@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Stop a release from a clone that lacks the commit of the running release."""
 
-from __future__ import annotations
-
 from ansible.utils.display import Display
 
 from ...module_utils.engine import git_command

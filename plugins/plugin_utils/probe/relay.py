@@ -5,8 +5,6 @@
 Readers of that folder need not know where the probe runs.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Mapping

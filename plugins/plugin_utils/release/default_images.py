@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find the images that the collection chooses, and that a newer collection can therefore change."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from pathlib import Path
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The controller's side of the steps before a deployment: their calls, and their reports."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

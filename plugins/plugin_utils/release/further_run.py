@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Run another playbook with this run's options, so that it reads the project's files anew."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -7,8 +7,6 @@ empty. A build can fail before the cluster has any record, so the controller kee
 until a release succeeds.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterable, Mapping, Sequence

@@ -6,8 +6,6 @@ Ansible's usual strategy ends a task for all stacks before it starts the next on
 waits for the jobs of all others. With the strategy `free` none does.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The adapter from the public inputs stack_NAME of the role stack to StackConfig."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import MISSING, fields
 from functools import cached_property
@@ -73,7 +71,7 @@ class RoleInputs:
     def number(self, name: str) -> int:
         try:
             return int(self.value(name))
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             raise AnsibleActionFail(f"{PREFIX}{name} must be a whole number.") from None
 
     def evaluate(self, expression: str, **variables: Any) -> Any:

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Decide what keeps a private site from opening."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from ...module_utils.model.findings import Finding, Level

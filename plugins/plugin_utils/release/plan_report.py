@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Print the plan of a release. The brief output has only what an ordinary release changes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

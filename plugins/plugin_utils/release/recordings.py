@@ -5,8 +5,6 @@
 The records hold environment values. The run's file is therefore masked, and the facts have its key.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from urllib.parse import quote
 

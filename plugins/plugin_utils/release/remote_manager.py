@@ -6,8 +6,6 @@ Each question that has no answer yet costs a module call. Callers announce the q
 expect, and the next call takes these along. So a wrong guess costs time, but changes no result.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any

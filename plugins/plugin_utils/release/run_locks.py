@@ -6,8 +6,6 @@ Every task is a separate process, so the shared state is in the run's temporary 
 Ansible removes on any orderly exit.
 """
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import os
@@ -109,7 +107,7 @@ class RunLocks:
         """Stop the keeper, if one is running."""
         try:
             pid, begun = self._keeper.read_text(encoding="utf-8").split()
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return
         # Compare the start time too, because the pid may have been reused.
         if lock.begun(int(pid)) == begun:

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Mask a stack's Swarm secrets on the controller, because no manager reveals their values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
@@ -38,7 +36,7 @@ class SecretMask:
         try:
             values = dict(self.templar.template(self.variables.get("stack_secrets", {}))).values()
             return [content_bytes(value).decode("utf-8", "replace") for value in values]
-        except (AnsibleError, TypeError, ValueError):
+        except AnsibleError, TypeError, ValueError:
             self.display.warning("The task's log is hidden, because stack_secrets cannot be read.")
             return None
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The last lines of site.yml: the URLs of stacks, and whether DNS leads to the cluster."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Iterable, Sequence
 
@@ -18,7 +16,7 @@ def resolve(name: str) -> set[str]:
         return {typed(name)}
     try:
         return {str(entry[4][0]) for entry in socket.getaddrinfo(name, None)}
-    except (OSError, UnicodeError):
+    except OSError, UnicodeError:
         return set()
 
 

@@ -5,8 +5,6 @@
 The collection loader uses no bytecode, and loading one filter loads the files of all filters.
 """
 
-from __future__ import annotations
-
 import gc
 
 from ansible.plugins.loader import filter_loader, lookup_loader

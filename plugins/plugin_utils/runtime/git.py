@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read a project's git history. Without a repository, every answer is empty."""
 
-from __future__ import annotations
-
 import os
 from enum import Enum
 from pathlib import Path

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Folders of secrets and output that git ignores, whatever the project's .gitignore says."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

@@ -7,8 +7,6 @@ variable `__skip_unreachable` succeeds instead, and its result has `left_out`: {
 callback that writes result.json reads that key, and prints the warning.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -6,8 +6,6 @@ A release copies bytecode.py to the manager, into a folder that is named by the 
 loads it from PYTHONPATH when it starts. Without that folder, a module runs as usual.
 """
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 

@@ -6,8 +6,6 @@ Ansible parses and zips a module with all its imports once in each run, and keep
 run's temporary folder. If it ever keeps it elsewhere, nothing is found there and nothing changes.
 """
 
-from __future__ import annotations
-
 import atexit
 import hashlib
 import os

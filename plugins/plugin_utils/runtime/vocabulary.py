@@ -6,8 +6,6 @@ The files are read as plain YAML, with the C parser if available. Ansible's load
 of each value, which takes several times as long.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache
 from pathlib import Path

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Plan the files for a further application: in this project, or in a project of its own."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

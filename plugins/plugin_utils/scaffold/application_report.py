@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Lint a project once `init` has written its files."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

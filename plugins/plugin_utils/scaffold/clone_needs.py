@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Name the files that a release reads, and that a clone gets from neither git nor the vault."""
 
-from __future__ import annotations
-
 import glob
 import os
 from collections.abc import Iterator, Mapping

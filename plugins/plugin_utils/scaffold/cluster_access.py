@@ -5,8 +5,6 @@
 It gets no value of this project's stacks, no key for backups, and no key that unlocks the swarm.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Collection, Mapping, Sequence

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The files of a project around an existing Compose application."""
 
-from __future__ import annotations
-
 import json
 import os
 import re
@@ -434,7 +432,7 @@ def listed_files(definition: Path, text: str = "") -> list[Path]:
     try:
         names = _definition(definition, text)["files"]
         return [Path(os.path.normpath(definition.parent / name)) for name in names]
-    except (LookupError, TypeError):
+    except LookupError, TypeError:
         return []
 
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Give a new stack random values for its own keys, and let `env set` reach its other secrets."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Collection, Sequence

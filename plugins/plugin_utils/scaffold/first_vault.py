@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Give a stack its first vault file: the password, the place, and production's values."""
 
-from __future__ import annotations
-
 import os
 import re
 import secrets

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Tell the user of X-Forwarded-Proto, unless the files settle it."""
 
-from __future__ import annotations
-
 from ...module_utils.stackfile.definition_data import Definition
 from ..applications import upstreams
 from ..applications.model import Application

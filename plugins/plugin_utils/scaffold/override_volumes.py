@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Add volumes to a stack file or an override file, and keep the rest of its text as it is."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Sequence

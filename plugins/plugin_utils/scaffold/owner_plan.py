@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Plan the jobs that make new volumes writable for users other than root."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 import shlex

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find where an application's other services call a port by its address on the laptop."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator, Sequence

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Ask what each port of a Compose file becomes, and write the answers for definition.yml."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Write a project's files, and read those of examples/project."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

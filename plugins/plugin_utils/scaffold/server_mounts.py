@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Decide which of a Compose file's mounts a service keeps on a server, and in what form."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 import re

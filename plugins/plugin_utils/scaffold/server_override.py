@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Write what a server needs into an override file for an application's Compose files."""
 
-from __future__ import annotations
-
 import json
 import re
 import textwrap

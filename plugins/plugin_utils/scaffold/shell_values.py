@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Ask for the variables that the Compose files need, and that a laptop takes from its shell."""
 
-from __future__ import annotations
-
 from ...module_utils.dialect.files import SHELL
 from ...module_utils.model.secret_names import ends_like_own_key
 from ..applications import open_values

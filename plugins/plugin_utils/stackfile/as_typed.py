@@ -5,8 +5,6 @@
 Ansible keeps no trace of what was typed, so the files are read once more.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -107,7 +105,7 @@ def _changed(node: Node) -> Any:
         return None
     try:
         value = yaml.safe_load(node.value)
-    except (yaml.YAMLError, ValueError):
+    except yaml.YAMLError, ValueError:
         return None
     return None if isinstance(value, str) or str(value).lower() == node.value.lower() else value
 

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Reads the files and folders that a stack mounts from beside its stack file."""
 
-from __future__ import annotations
-
 import errno
 import os
 import stat

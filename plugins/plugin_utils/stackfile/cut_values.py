@@ -5,8 +5,6 @@
 No message has the name behind such a dollar, because it is a part of a password.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The example of an env file, and the values that only hold the place of a secret."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -6,8 +6,6 @@ The inventory's NAME_env_files has their texts by path. Such a text replaces the
 which a clone lacks, or has with a laptop's values.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -182,7 +180,7 @@ def kept_from_git(paths: Collection[Path], root: Path) -> list[Path]:
     try:
         with git_command.any_repository(root) as options:
             return ignored(paths)
-    except (git_command.GitError, OSError):
+    except git_command.GitError, OSError:
         return list(paths)
 
 

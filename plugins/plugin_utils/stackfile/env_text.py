@@ -5,8 +5,6 @@
 No error has a value in its message.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read a plain stack's folder: docker-stack.yml, .env and the files that they refer to."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable, Mapping

@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Derive values from secrets: htpasswd lines, and the names of Swarm secrets and configs."""
 
-from __future__ import annotations
-
 import base64
 import functools
 import hashlib

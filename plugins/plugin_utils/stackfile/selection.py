@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Select a run's stack, and read the stacks' own files."""
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import json
@@ -180,7 +178,7 @@ def lines_with_undefined(template: Path, message: str) -> list[int]:
         return []
     try:
         tree = jinja2.Environment(autoescape=True).parse(text_of(template))
-    except (OSError, UnicodeDecodeError, jinja2.TemplateSyntaxError):
+    except OSError, UnicodeDecodeError, jinja2.TemplateSyntaxError:
         return []
     lines = [one.lineno for one in tree.find_all(nodes.Name) if one.name == missed[1]]
     lines += [one.lineno for one in tree.find_all(nodes.Getattr) if one.attr == missed[2]]
@@ -202,9 +200,9 @@ def read_all(folder: str) -> tuple[dict[str, str], list[str]]:
         for file in (stack / FILE, stack / FORMER_FILE):
             try:
                 texts[str(file)] = file.read_text("utf-8")
-            except (FileNotFoundError, NotADirectoryError):
+            except FileNotFoundError, NotADirectoryError:
                 continue
-            except (OSError, UnicodeDecodeError):
+            except OSError, UnicodeDecodeError:
                 unread.append(str(file))
             break
     return texts, unread
@@ -222,6 +220,6 @@ def stack_pins(files: Mapping[str, str]) -> tuple[list[str], list[str]]:
             content = yaml.safe_load(text)
             if not is_stack_file(content):
                 labels += [str(label) for label in (content[VARIABLE] or {}).get("pins") or {}]
-        except (yaml.YAMLError, TypeError, KeyError, AttributeError):
+        except yaml.YAMLError, TypeError, KeyError, AttributeError:
             unread.append(name)
     return sorted(set(labels)), unread

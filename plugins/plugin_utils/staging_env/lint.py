@@ -2,8 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Lint an instance against the stack that it is made from, by rendering both."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -69,7 +67,7 @@ def _check(
             production = _rendered(
                 loader, templar.copy_with_new_env(available_variables=completed), stack, origin
             )
-    except (AnsibleError, OSError, ValueError):
+    except AnsibleError, OSError, ValueError:
         production = None
     if not production or production.plain.read.findings:
         text = f"it cannot be compared with {origin}, whose files have errors"

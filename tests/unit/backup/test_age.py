@@ -1,7 +1,5 @@
 """Age files: what comes out is what went in, whatever was done is noticed, and `age` opens them."""
 
-from __future__ import annotations
-
 import io
 import os
 import shutil

@@ -1,7 +1,5 @@
 """A restore never chooses an archive by itself."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.action import _sealed_archive

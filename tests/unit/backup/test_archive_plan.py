@@ -1,7 +1,5 @@
 """What a backup is taken from, and where its parts go back to."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

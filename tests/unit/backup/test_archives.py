@@ -1,7 +1,5 @@
 """backup.yml and recover_quorum.yml as they are, with stand-ins for what works on hosts."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

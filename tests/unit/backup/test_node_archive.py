@@ -1,7 +1,5 @@
 """Copies of volumes: what comes back is what went, and nothing that is there is overwritten."""
 
-from __future__ import annotations
-
 import itertools
 import os
 import tarfile

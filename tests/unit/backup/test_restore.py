@@ -1,7 +1,5 @@
 """What restore.yml decides on the controller: its own plays, run here on empty machines."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

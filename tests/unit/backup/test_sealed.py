@@ -1,7 +1,5 @@
 """Archives of earlier versions: what comes out is what went in, whatever was done is noticed."""
 
-from __future__ import annotations
-
 import io
 import os
 from collections.abc import Callable

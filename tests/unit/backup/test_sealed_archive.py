@@ -1,7 +1,5 @@
 """The encrypted file: made, opened, refused; older ones of the same cluster's stack go."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

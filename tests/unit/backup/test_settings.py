@@ -1,7 +1,5 @@
 """Wrong settings and files of backups are named in the user's words."""
 
-from __future__ import annotations
-
 import io
 import tarfile
 

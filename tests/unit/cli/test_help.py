@@ -1,7 +1,5 @@
 """The command's help: its groups, examples and options."""
 
-from __future__ import annotations
-
 import re
 import shlex
 

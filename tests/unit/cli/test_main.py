@@ -1,7 +1,5 @@
 """The command monsterstack: with a stand-in for ansible-playbook, and with Ansible at the end."""
 
-from __future__ import annotations
-
 import json
 import os
 import pty

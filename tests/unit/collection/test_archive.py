@@ -1,7 +1,5 @@
 """What `ansible-galaxy collection build` takes from a clone in which somebody has worked."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import tarfile

@@ -1,7 +1,5 @@
 """The stacks monitoring and portainer as lint.yml reads them, without a cluster."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The options of a module: documented as they are, with one owner where an action has them too."""
 
-from __future__ import annotations
-
 import importlib
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """What the playbooks and roles hand to the modules: the parts that no module's own test can see."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -3,8 +3,6 @@
 The preflight's own task runs here in a real playbook, on what host_info said of a running manager.
 """
 
-from __future__ import annotations
-
 import datetime
 import json
 import re

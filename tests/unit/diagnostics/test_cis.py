@@ -1,7 +1,5 @@
 """The benchmark's checks over the facts of an invented node, and the table of several."""
 
-from __future__ import annotations
-
 import copy
 from typing import Any
 

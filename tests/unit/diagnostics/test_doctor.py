@@ -1,7 +1,5 @@
 """A well cluster has no findings; each thing that is broken in it is named once, with its cause."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import json

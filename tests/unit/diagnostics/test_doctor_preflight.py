@@ -1,7 +1,5 @@
 """The doctor runs every check of site.yml's preflight."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import json

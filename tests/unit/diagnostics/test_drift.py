@@ -1,7 +1,5 @@
 """What was changed by hand since a release is named, and what the playbooks change is not."""
 
-from __future__ import annotations
-
 import base64
 import copy
 import json

@@ -1,7 +1,5 @@
 """What diagnostics find on a host beside the files that the roles wrote."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import (

@@ -1,7 +1,5 @@
 """Log streams as engines send them, and what people read of them."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import logs

@@ -1,7 +1,5 @@
 """Docker counts a task on a dead node as running; status.yml and doctor.yml do not."""
 
-from __future__ import annotations
-
 from typing import Any
 from unittest.mock import Mock
 

@@ -1,7 +1,5 @@
 """Playbooks that only read still report when no node responds."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

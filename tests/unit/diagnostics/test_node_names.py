@@ -1,7 +1,5 @@
 """Output calls a server by its name in the inventory, not by its host name."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Packets as they are built and read, and what counts as heard."""
 
-from __future__ import annotations
-
 import socket
 import struct
 

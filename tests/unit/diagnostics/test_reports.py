@@ -1,7 +1,5 @@
 """Playbooks that only look: what they print is said once, and how they end, on invented answers."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

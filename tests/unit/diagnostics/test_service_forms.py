@@ -1,7 +1,5 @@
 """Status and doctor are quiet on every healthy form of service, as a real engine described them."""
 
-from __future__ import annotations
-
 import copy
 import json
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Resource use of tasks, from a recorded sample of a real engine."""
 
-from __future__ import annotations
-
 import copy
 import json
 from pathlib import Path

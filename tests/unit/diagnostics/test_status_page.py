@@ -1,7 +1,5 @@
 """The view, the table and the page of clusters that are invented (status_sample.py)."""
 
-from __future__ import annotations
-
 import json
 from html.parser import HTMLParser
 from pathlib import Path

@@ -1,7 +1,5 @@
 """No volume hides a build's new files, and a volume that may hold data stays."""
 
-from __future__ import annotations
-
 import io
 import subprocess
 import tarfile

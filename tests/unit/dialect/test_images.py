@@ -1,7 +1,5 @@
 """A release completes a translated Compose file from its images, and reads each image once."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 

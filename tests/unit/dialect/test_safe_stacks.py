@@ -1,7 +1,5 @@
 """A Compose file opens no port, leaks no secret and loses no data without a finding."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """With `dialect: compose` a file means what it means to Compose; without, the lint says so."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

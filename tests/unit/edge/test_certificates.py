@@ -1,7 +1,5 @@
 """Certificates of the private CA and given ones, read back by OpenSSL as a browser would."""
 
-from __future__ import annotations
-
 import datetime
 import json
 import ssl

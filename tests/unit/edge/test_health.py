@@ -1,7 +1,5 @@
 """What tells keepalived whether a node answers visitors, with real servers beside it."""
 
-from __future__ import annotations
-
 import importlib.util
 import threading
 import time

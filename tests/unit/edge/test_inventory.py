@@ -1,7 +1,5 @@
 """What an inventory says of the edge, and what it cannot mean."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Which routes get requests, and what their responses do to a release and to the doctor."""
 
-from __future__ import annotations
-
 from concurrent.futures import Future
 from dataclasses import replace
 from types import SimpleNamespace

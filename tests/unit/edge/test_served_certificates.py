@@ -1,7 +1,5 @@
 """What visitors of the edge are shown, asked of real servers, and when somebody has to look."""
 
-from __future__ import annotations
-
 import datetime
 import socket
 import ssl

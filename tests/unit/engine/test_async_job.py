@@ -1,7 +1,5 @@
 """Results files of background jobs. test_wiring.py collects one that Ansible wrote."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.async_job import collect

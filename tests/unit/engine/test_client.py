@@ -1,7 +1,5 @@
 """The client of the engine's socket, against a small server on a socket of its own."""
 
-from __future__ import annotations
-
 import json
 import socketserver
 import threading

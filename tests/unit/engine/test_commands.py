@@ -1,7 +1,5 @@
 """Programs that the modules call on hosts."""
 
-from __future__ import annotations
-
 import subprocess
 import time
 from typing import Any

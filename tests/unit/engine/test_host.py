@@ -1,7 +1,5 @@
 """What a host says of itself, from recorded texts."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """DNS by hand."""
 
-from __future__ import annotations
-
 import socket
 import struct
 import subprocess

@@ -1,7 +1,5 @@
 """Locks of stacks and of the cluster: who has them, when they end, that only one of two works."""
 
-from __future__ import annotations
-
 import base64
 import concurrent.futures
 import dataclasses

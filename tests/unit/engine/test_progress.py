@@ -1,7 +1,5 @@
 """A module's messages to the controller, the heartbeat, and the last lines of a run."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """What is made of an engine that does not answer, from what machines said of theirs."""
 
-from __future__ import annotations
-
 import socket
 import threading
 import time

@@ -1,7 +1,5 @@
 """A swarm's own settings: one is changed, the others stay; the zeros are found and repaired."""
 
-from __future__ import annotations
-
 import copy
 import time
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """The module _text_files, run on the controller."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A locked manager gets its key, and the engine may take long to say what became of it."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from types import SimpleNamespace

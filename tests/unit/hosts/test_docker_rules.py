@@ -1,7 +1,5 @@
 """A node that has lost Docker's firewall rules is named once, and no other node is."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

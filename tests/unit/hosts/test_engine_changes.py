@@ -1,7 +1,5 @@
 """What is to be done with an engine: by work_plan, and by the tasks changes.yml of its role."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

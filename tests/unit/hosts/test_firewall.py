@@ -1,7 +1,5 @@
 """The rules of a node's firewall: what they say, and that nftables takes them."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """New rules of a firewall are taken back by the host itself unless a new login confirms them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, ClassVar
 

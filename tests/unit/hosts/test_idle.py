@@ -1,7 +1,5 @@
 """The timeout of idle connections: what a host needs, and the program that runs there."""
 
-from __future__ import annotations
-
 import errno
 import hashlib
 import importlib.util

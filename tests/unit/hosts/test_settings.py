@@ -1,7 +1,5 @@
 """daemon.json: what the host has stays, unless somebody says otherwise."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """What a builder gets, and what it keeps."""
 
-from __future__ import annotations
-
 import os
 import time
 from pathlib import Path

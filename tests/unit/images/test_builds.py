@@ -1,7 +1,5 @@
 """From a stack file's `build` to what the builder gets."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

@@ -1,7 +1,5 @@
 """The image of a service with data: what a rollback leaves, and what the lint says."""
 
-from __future__ import annotations
-
 import base64
 import json
 

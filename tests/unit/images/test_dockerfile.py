@@ -1,7 +1,5 @@
 """What a Dockerfile takes from outside."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """By default, upstream and base images keep their digests until a typed pull."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """Which services get another login at a registry."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

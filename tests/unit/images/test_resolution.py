@@ -1,7 +1,5 @@
 """Names of images and hashes of their sources."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Logins at a real registry with token authentication, by a real engine that is a whole swarm."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os

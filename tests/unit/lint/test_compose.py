@@ -1,7 +1,5 @@
 """Each trap of a stack file, and good files without findings."""
 
-from __future__ import annotations
-
 import copy
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A key that Docker's client would drop is translated, or a release that adds it is rejected."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import dropped, runner

@@ -1,7 +1,5 @@
 """lint.yml as it is, on a computer that reaches no host, and what it writes for programs."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The lint with small files as people write them: every rule, and what passes without a word."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import replace
 from typing import Any, ClassVar

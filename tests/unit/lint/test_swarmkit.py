@@ -1,7 +1,5 @@
 """What Swarm rejects or never starts. The results in SERVICES are those of Docker 26.1 on NODE."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

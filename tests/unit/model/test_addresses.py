@@ -1,7 +1,5 @@
 """By which addresses a node is known: hosts as host_info reports them."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Image references, logins and refusals."""
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Mapping

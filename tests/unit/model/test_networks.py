@@ -1,7 +1,5 @@
 """What an engine says of a network."""
 
-from __future__ import annotations
-
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.networks import (
     parse_services,
 )

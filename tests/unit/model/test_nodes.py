@@ -1,7 +1,5 @@
 """Which node is meant, and what is to change on it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Constraints and room for reservations."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.placement import (

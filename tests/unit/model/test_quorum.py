@@ -1,7 +1,5 @@
 """Who may go: one row per state of the managers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

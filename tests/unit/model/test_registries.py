@@ -1,7 +1,5 @@
 """The inventory's logins at registries, and how long their passwords hold."""
 
-from __future__ import annotations
-
 import base64
 import json
 from typing import Any

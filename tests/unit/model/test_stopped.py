@@ -1,7 +1,5 @@
 """Services that stop.yml stopped: what they remember, and that a release finds no difference."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

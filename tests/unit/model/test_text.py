@@ -1,7 +1,5 @@
 """Text for people as lines."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

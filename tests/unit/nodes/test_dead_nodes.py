@@ -1,7 +1,5 @@
 """A machine that is called dead is looked at; one that does not answer stops nothing."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """What becomes of a node's work, what has no room, and what is spread unevenly."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Modules that move, stop and end tasks, against a swarm that does so at once."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """The role node_turn: a node is drained, worked on and given back, also where the work fails."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

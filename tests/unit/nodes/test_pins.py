@@ -1,7 +1,5 @@
 """Labels that stand for data: of all stacks they protect a node, and none moves by itself."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import replace

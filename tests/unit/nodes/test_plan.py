@@ -1,7 +1,5 @@
 """The plan of a cluster: one row per situation of the hosts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """After the loss of the majority: one row per situation of the managers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

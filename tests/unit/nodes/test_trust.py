@@ -1,7 +1,5 @@
 """Who trusts which root of the swarm's own CA."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

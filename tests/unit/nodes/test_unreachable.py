@@ -1,7 +1,5 @@
 """An unreachable node fails no stack operation that succeeded, and hides no failure."""
 
-from __future__ import annotations
-
 import json
 from xml.etree import ElementTree
 

@@ -1,7 +1,5 @@
 """Commands that a message advises, as they are about this run's cluster and stack."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The dozen lines of an ordinary deploy, and the details that it leaves to result.json."""
 
-from __future__ import annotations
-
 import json
 import re
 

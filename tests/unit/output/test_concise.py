@@ -1,7 +1,5 @@
 """What a run prints with the collection's stdout callback."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

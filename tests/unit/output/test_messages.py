@@ -1,7 +1,5 @@
 """Text for people in an installed collection: no ansible.cfg of ours, whatever callback."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -3,8 +3,6 @@
 Also: the playbooks that are documented as read-only contain no task that changes a host.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import re

@@ -1,7 +1,5 @@
 """Each thing that preflight refuses, in the user's words; and a good inventory without findings."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What was typed, judged before any of it is used."""
 
-from __future__ import annotations
-
 import random
 import string
 from typing import Any

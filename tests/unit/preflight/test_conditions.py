@@ -1,7 +1,5 @@
 """Variables that make sense only together, and templates of a wrong shape."""
 
-from __future__ import annotations
-
 import datetime
 
 import pytest

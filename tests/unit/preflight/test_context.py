@@ -1,7 +1,5 @@
 """The run's context: what plays get from the inventory, the extra variables and the facts."""
 
-from __future__ import annotations
-
 import dataclasses
 
 import pytest

@@ -1,7 +1,5 @@
 """What host_info reads of the files that the roles wrote, and asks of a manager's engine."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 import pytest

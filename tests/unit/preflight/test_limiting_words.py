@@ -1,7 +1,5 @@
 """Another tool's name for `node` or `service` must not let a run work on all of them."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.command_line import (

@@ -1,7 +1,5 @@
 """Words of the command line that may have spaces: what Ansible makes of them, what was typed."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

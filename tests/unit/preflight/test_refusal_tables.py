@@ -1,7 +1,5 @@
 """Further cases of the checks whose wiring test_refusals.py runs. These start no playbook."""
 
-from __future__ import annotations
-
 import json
 import shutil
 

@@ -4,8 +4,6 @@ Each path to a rejection has one run here. Further cases of a check belong in th
 test_refusal_tables.py, test_words.py and plugins/, which start no playbook.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Validation of a user's own stack, in an inventory that configures several stacks."""
 
-from __future__ import annotations
-
 import datetime
 import json
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The inventory's list of stacks: what it may say, which of them a run is about, what clashes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

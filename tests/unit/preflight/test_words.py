@@ -1,7 +1,5 @@
 """The extra variables: their help, and which uses of them the playbooks reject."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,8 +1,6 @@
 """Smoke test and probe from a host, through Ansible itself: real playbooks, modules and processes,
 and a real server of the loopback. Ansible's connection `local` stands for SSH."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

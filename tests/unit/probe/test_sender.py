@@ -1,7 +1,5 @@
 """The availability probe: schedule, accounting, report, picture, and the real thing on loopback."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """What a visitor's answer must be, judged on answers and on a real server of the loopback."""
 
-from __future__ import annotations
-
 from http.server import BaseHTTPRequestHandler
 from typing import Any
 

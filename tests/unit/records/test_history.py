@@ -1,7 +1,5 @@
 """Records of releases, drift, and the plan of a deployment."""
 
-from __future__ import annotations
-
 import base64
 import copy
 import json

@@ -1,7 +1,5 @@
 """The commit and the changed variables that `releases` shows."""
 
-from __future__ import annotations
-
 import subprocess
 
 import pytest

@@ -1,7 +1,5 @@
 """What the look at the hosts tells of a stack: a run with nothing to do asks nothing more."""
 
-from __future__ import annotations
-
 import copy
 import time
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """A registry that exists already takes no port of the cluster's."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 The preflight's plan and the role's own task run here as a dry run, on what host_info said.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

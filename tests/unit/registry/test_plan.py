@@ -1,7 +1,5 @@
 """What the registry needs on a host: one settled cluster, and what each change of it asks for."""
 
-from __future__ import annotations
-
 import copy
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """An engine behind an HTTP proxy has to reach the cluster's registry directly."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

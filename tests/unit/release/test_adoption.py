@@ -1,7 +1,5 @@
 """What differs between a stack file and what runs, and what is taken over."""
 
-from __future__ import annotations
-
 import copy
 import json
 from pathlib import Path

@@ -1,8 +1,6 @@
 """A stack that was deployed by hand is taken over: Docker's own client and our modules work here on
 a swarm that only keeps what it is given."""
 
-from __future__ import annotations
-
 import base64
 import copy
 import http.server

@@ -1,7 +1,5 @@
 """Limits on the module calls of a release, and on the code of ours that they ship."""
 
-from __future__ import annotations
-
 import ast
 import functools
 import json

@@ -1,7 +1,5 @@
 """A job starts, is awaited and is removed in one call, against a mock engine."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import dataclass, field, replace
 

@@ -1,7 +1,5 @@
 """An error in a stack's files keeps nobody from rolling the stack back or stopping it."""
 
-from __future__ import annotations
-
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.from_record import (
     from_record,
 )

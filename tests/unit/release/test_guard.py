@@ -1,7 +1,5 @@
 """The role guard: the order of locks, probe and work, and what is ended when something fails."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

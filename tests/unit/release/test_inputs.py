@@ -1,7 +1,5 @@
 """What a run means by a stack: its file, the inventory, what was typed, what runs."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

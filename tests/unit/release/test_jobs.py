@@ -1,7 +1,5 @@
 """Jobs before a release: what they are made of, when they run, and after what."""
 
-from __future__ import annotations
-
 import copy
 import json
 from typing import Any

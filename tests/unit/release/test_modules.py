@@ -1,7 +1,5 @@
 """The role `stack` with its real comparison, lint, staging and record, against a fake engine."""
 
-from __future__ import annotations
-
 import re
 import threading
 from dataclasses import asdict

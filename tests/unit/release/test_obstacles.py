@@ -1,7 +1,5 @@
 """The role `stack` where Swarm cannot update in place, quotes a password, or loses a node."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.unit.release.test_role import BAD, GOOD, LAST, PLAN, SERVICE, SMOKE, released, written

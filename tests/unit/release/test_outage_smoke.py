@@ -1,7 +1,5 @@
 """The role `stack` when a node goes down between preflight and the smoke test."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

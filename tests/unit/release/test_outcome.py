@@ -1,7 +1,5 @@
 """ReleasePlan and ReleaseOutcome: what a release has to do, and how it ended."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import fields, replace
 

@@ -1,7 +1,5 @@
 """What a plan names, what Swarm cannot update in place, and where a rollback leads."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.redaction import redacted

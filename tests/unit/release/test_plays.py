@@ -1,7 +1,5 @@
 """The hosts and the work of the plays in playbooks/release.yml."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

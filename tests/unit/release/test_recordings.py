@@ -3,8 +3,6 @@
 After an intended change, run these tests with RECORD_RELEASES=1 and review the difference.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

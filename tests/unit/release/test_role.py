@@ -1,7 +1,5 @@
 """The role `stack`: in which order a release is handed over, judged, written down and put back."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An inventory with several stacks: playbooks that want a name, hosts that stand for stacks."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """What a run reads from the inventory and tells at its end."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """What a release decides, and when: its own tasks run here, on what the cluster said."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What a teardown refuses (the stacks of others), and what it says that it left."""
 
-from __future__ import annotations
-
 import base64
 import json
 import platform

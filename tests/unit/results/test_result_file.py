@@ -1,7 +1,5 @@
 """result.json as a run of ansible-playbook leaves it, without a task for it in any playbook."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """What result.json says of a run, from what the modules answer."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import Any
 

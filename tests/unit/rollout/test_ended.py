@@ -1,7 +1,5 @@
 """Why containers ended. The states are from Docker Engine 26.1 on a lab machine, without times."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The progress messages of rollouts and builds."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images.build_events import Build

@@ -1,7 +1,5 @@
 """One row per rule of the verdict, on snapshots as the engine's interface returns them."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The contract of plugin_utils/_compat.py with the installed ansible-core, in one real run."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

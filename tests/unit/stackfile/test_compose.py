@@ -1,7 +1,5 @@
 """Compose files as typed services."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

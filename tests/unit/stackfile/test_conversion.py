@@ -1,7 +1,5 @@
 """Stack files as people have them, and what Docker's client gets of them."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

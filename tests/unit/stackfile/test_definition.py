@@ -1,7 +1,5 @@
 """A stack's own file: what it may say, and how it is told what is wrong."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 from typing import Any

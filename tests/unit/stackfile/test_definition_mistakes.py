@@ -1,7 +1,5 @@
 """Mistakes in a definition.yml, a template or the inventory's values are named with their place."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """A .env file, beside Docker Compose's own reading of it."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

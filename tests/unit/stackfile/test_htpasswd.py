@@ -1,7 +1,5 @@
 """The registry's users: one line, the same everywhere."""
 
-from __future__ import annotations
-
 import random
 import string
 

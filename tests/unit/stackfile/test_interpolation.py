@@ -1,7 +1,5 @@
 """Variables in stack files, and the files that give them values, beside Docker's own client."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The keys of definition.yml for stacks with a web interface: links, edge_only, config_folders."""
 
-from __future__ import annotations
-
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar

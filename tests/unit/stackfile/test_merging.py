@@ -3,8 +3,6 @@
 The values leave out the places where `merged` says that it differs.
 """
 
-from __future__ import annotations
-
 import json
 import random
 import shutil

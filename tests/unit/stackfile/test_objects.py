@@ -1,7 +1,5 @@
 """Names of secrets and configs, and which of them are obsolete."""
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 from typing import Any

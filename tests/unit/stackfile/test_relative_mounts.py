@@ -1,7 +1,5 @@
 """Files and folders beside a stack file reach the nodes as configs, or become volumes."""
 
-from __future__ import annotations
-
 import json
 import os
 

@@ -1,7 +1,5 @@
 """Routes of definition.yml as labels, and labels of people's own."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address, ip_network
 from typing import Any
 

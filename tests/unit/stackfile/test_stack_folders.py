@@ -1,7 +1,5 @@
 """How a stack's files are found and read: names, paths, variables, include and extends."""
 
-from __future__ import annotations
-
 import json
 import random
 import subprocess

@@ -1,7 +1,5 @@
 """What Docker accepts in a stack file reaches Swarm in a form that works, or is named."""
 
-from __future__ import annotations
-
 import base64
 import json
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """A value arrives as it was typed, or the release is rejected."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client

@@ -1,7 +1,5 @@
 """An invalid definition.yml keeps nobody from an emergency, and drops no protection of data."""
 
-from __future__ import annotations
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info

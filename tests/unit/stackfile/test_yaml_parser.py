@@ -1,7 +1,5 @@
 """YAML as Docker's client reads it, and the limits."""
 
-from __future__ import annotations
-
 import json
 import random
 import subprocess

@@ -1,7 +1,5 @@
 """What the scenarios compare before and after every playbook: it finds what was not meant."""
 
-from __future__ import annotations
-
 import copy
 import json
 from typing import Any

@@ -11,7 +11,6 @@ import shutil
 import time
 from collections.abc import Callable
 from dataclasses import asdict, dataclass
-from typing import TypeVar
 
 from . import disk, etcd, system, versions
 from .system import PGDATA, VOLUME, ClusterError, log, run
@@ -22,7 +21,6 @@ _OFFER = "/pgcluster/upgrade"
 # Patroni ends if its data's system identifier differs from the first key.
 _IDENTIFIER, _LEADER = etcd.PATRONI + "initialize", etcd.PATRONI + "leader"
 _OLD_STATE = ("sync", "status", "history", "failsafe", "failover", "optime/leader")
-_Result = TypeVar("_Result")
 
 
 @dataclass(frozen=True)
@@ -83,7 +81,7 @@ def _take(offer: Offer) -> bool:
     return True
 
 
-def _retried(step: Callable[[], _Result]) -> _Result:
+def _retried[Result](step: Callable[[], Result]) -> Result:
     """Repeat a step until it succeeds, because etcd restarts in the same release."""
     while True:
         try:

@@ -1,7 +1,5 @@
 """Write a host's evaluated connection settings to the command's pipe. No host is contacted."""
 
-from __future__ import annotations
-
 import json
 import os
 import re
