@@ -9,8 +9,6 @@ With `--against CHECKOUT`, it compares later nights with that checkout's program
 20 kB, a SQLite database and a PostgreSQL server. A hundredth of the data changes before each night.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import os
@@ -56,7 +54,7 @@ def compare(megabytes: int, rounds: int) -> None:
         node.container("shop_data")
         for number in range(megabytes):
             (data / str(number)).write_bytes(os.urandom(10**6))
-        node.install()
+        node.install_with_real_key()
         empty = shutil.copytree(repository, node.root / "empty")
         cache = node.root / "var/cache/swarm-backup"
         environment = {

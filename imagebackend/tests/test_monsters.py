@@ -49,6 +49,7 @@ def test_a_picture_never_changes(name: str, size: int) -> None:
     assert hashlib.sha256(pixels(png(name, size))).hexdigest()[:32] == GOLDEN[name, size]
 
 
+@pytest.mark.extended
 def test_the_file_of_parts_is_what_the_drawings_give() -> None:
     stored = Path(parts.__file__).with_name("v1.bin").read_bytes()
     assert zlib.decompress(stored) == zlib.decompress(parts.pack())

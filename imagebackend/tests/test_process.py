@@ -143,6 +143,7 @@ def _memory_after(service: Service, first: int, count: int) -> int:
     return service.rss()
 
 
+@pytest.mark.extended
 def test_memory_is_flat() -> None:
     with running("imagebackend") as service:
         early = _memory_after(service, 0, 5_000)

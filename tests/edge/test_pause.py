@@ -78,6 +78,7 @@ def edge(tmp_path_factory):
         yield
 
 
+@pytest.mark.extended
 def test_requests_wait_for_the_next_task_and_end_with_the_page_if_none_comes():
     with ThreadPoolExecutor(6) as pool:
         lost = [pool.submit(ask, "/gone", body=body) for body in (None, b"x")]

@@ -3,8 +3,6 @@
 Volumes are real folders, and a command in a container is a real process.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import platform
@@ -17,6 +15,8 @@ import threading
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any, Self
+
+from tests.volume_backup.cheap_key import cheapen
 
 PROGRAM = Path(__file__).resolve().parents[2] / "roles/volume_backup/files/launcher.py"
 STACK = "com.docker.stack.namespace"
@@ -170,9 +170,16 @@ class Node:
         assert process.returncode == code, output
         return output
 
-    def install(self, code: int = 0, **changes: Any) -> str:
+    def install_with_real_key(self, code: int = 0, **changes: Any) -> str:
         self.configure("config.json.new", **changes)
         return self.run("install", "create", code=code)
+
+    def install(self, code: int = 0, **changes: Any) -> str:
+        output = self.install_with_real_key(code, **changes)
+        config = self.config | changes
+        if code == 0 and config["repository"].startswith("/"):
+            cheapen(Path(config["repository"]), config["password"])
+        return output
 
     def snapshots(self) -> list[dict[str, Any]]:
         return list(json.loads(self.run("snapshots"))["snapshots"])

@@ -35,7 +35,6 @@ def node(empty_repository):
 
 
 def stored(node):
-    """The snapshots' files: restic's own list would take half a second."""
     return sorted(Path(node.config["repository"], "snapshots").iterdir())
 
 

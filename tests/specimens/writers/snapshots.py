@@ -19,7 +19,7 @@ def files():
     with Node() as node:
         folder = node.volume("shop_data")
         node.container("shop_data")
-        node.install()
+        node.install_with_real_key()
         (folder / "uploads").mkdir()
         (folder / "latest").symlink_to("uploads/café.txt")
         for text in ("older\n", "newer\n"):
@@ -52,7 +52,7 @@ def open_sqlite():
     with SwarmNode() as node:
         folder = node.volume("shop_data")
         node.container("shop_data")
-        node.install()
+        node.install_with_real_key()
         database = sqlite3.connect(folder / "db.sqlite3", isolation_level=None)
         database.executescript(
             "PRAGMA journal_mode = WAL; CREATE TABLE notes AS SELECT 'in the WAL'"
