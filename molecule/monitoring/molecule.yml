@@ -1,4 +1,4 @@
 ---
-# Monitoring, the map, stats.yml and Portainer behind the edge: what they show, and to whom.
+# Monitoring, the map and Portainer: what they show, to whom, and which failures reach a receiver.
 scenario:
   test_sequence: [destroy, syntax, create, converge, verify, destroy]

@@ -1,13 +1,9 @@
 """The interfaces of the monitoring stacks as a client sees them, and a receiver of alerts."""
 
-from __future__ import annotations
-
 import base64
 import contextlib
-import functools
 import http.client
 import json
-import shlex
 import socket
 import ssl
 import threading
@@ -18,37 +14,25 @@ from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-import pytest
-
-from tests.machines.cluster import Node, Run, cluster, until
+from tests.machines.cluster import Run, cluster, until
 
 DOMAIN = "monsterstack.local"
-PORTS = {"prometheus": 9090, "alertmanager": 9093, "map": 8080}
+# The secret and the stack of each console's password.
+PASSWORDS = {
+    "grafana": ("grafana_password", "monitoring"),
+    "prometheus": ("prometheus_password", "monitoring"),
+    "alertmanager": ("prometheus_password", "monitoring"),
+    "map": ("password", "map"),
+    "portainer": ("portainer_password", "portainer"),
+}
 RECEIVER_PORT = 9099
-# The receiver listens only while a test runs, so deliveries between two runs fail. Three machines
-# on two cores are always busy, and nobody patches their image.
+# The receiver listens only while a test runs, so deliveries between two runs fail. The lab's
+# machines are always busy, and nobody patches their image.
 EXPECTED = ("Heartbeat", "NotificationsFailing", "CpuBusy", "SecurityUpdatesPending")
-
-
-@functools.cache
-def home() -> Node:
-    """The node that Prometheus is pinned to."""
-    return cluster().node(cluster().tasks("monitoring_prometheus")[0]["Node"])
-
-
-def others() -> list[Node]:
-    """The registry's node last: tasks that move need their images."""
-    registry = cluster().tasks("registry")[0]["Node"]
-    return sorted((n for n in cluster().nodes if n != home()), key=lambda n: n.name == registry)
 
 
 def password(name: str, stack: str = "monitoring") -> str:
     return cluster().secret(name, stack).read_text().strip()
-
-
-@functools.cache
-def has_edge() -> bool:
-    return "edge" in cluster().managers[0].run("docker stack ls --format '{{.Name}}'").split()
 
 
 def play(playbook: str, *flags: str, **variables: Any) -> Run:
@@ -57,11 +41,7 @@ def play(playbook: str, *flags: str, **variables: Any) -> Run:
 
 
 def get(name: str, path: str = "/", login: str | None = None) -> tuple[int, bytes]:
-    """A GET through the edge, whose certificate must be valid, or else inside the task's node.
-
-    `login` is admin's password."""
-    if not has_edge():
-        return _get_inside(name, path, login)
+    """A GET through the edge, whose certificate must be valid. `login` is admin's password."""
     host = f"{name}.{DOMAIN}".lstrip(".")
     headers = {}
     if login:
@@ -73,26 +53,6 @@ def get(name: str, path: str = "/", login: str | None = None) -> tuple[int, byte
         connection.request("GET", path, headers=headers)
         response = connection.getresponse()
         return response.status, response.read()
-
-
-def _get_inside(name: str, path: str, login: str | None) -> tuple[int, bytes]:
-    """A GET in the network namespace of a task, whose port is closed."""
-    service = "map_map" if name == "map" else f"monitoring_{name}"
-    node = cluster().node(cluster().tasks(service)[0]["Node"]) if name == "map" else home()
-    container = f"$(docker ps -qlf label=com.docker.swarm.service.name={service} -f status=running)"
-    enter = f"nsenter --net --target $(docker inspect -f '{{{{.State.Pid}}}}' {container})"
-    words = [
-        "curl",
-        "-sg",
-        "-m",
-        "20",
-        "-w",
-        "%{http_code}",
-        f"http://127.0.0.1:{PORTS[name]}{path}",
-    ]
-    words += ["--user", f"admin:{login}"] if login else []
-    output = node.run(f"{enter} {shlex.join(words)}")
-    return int(output[-3:]), output[:-3].encode()
 
 
 def api(path: str, **arguments: str) -> Any:
@@ -114,19 +74,26 @@ def nodes_on_the_map() -> dict[str, dict[str, Any]]:
     return {node["name"]: node for node in (json.loads(body)["cluster"] or {}).get("nodes", [])}
 
 
-def active_alerts() -> set[str]:
-    """The names of the pending and firing ones."""
-    return {one["labels"]["alertname"] for one in api("alerts")["alerts"]} - set(EXPECTED)
-
-
-def wait_until_healthy() -> None:
-    """Every node and task is back and scraped, and no planned work silences an alert."""
+def wait_until_scraped() -> None:
+    """Wait until every node and task runs, and Prometheus reaches each target."""
     wrong = (
-        "up == 0 or swarm_api_up == 0 or swarm_node_up == 0 or cluster:planned_work"
+        "up == 0 or swarm_api_up == 0 or swarm_node_up == 0 or absent(swarm_node_up)"
         " or swarm_service_replicas_running != swarm_service_replicas_desired"
-        " or absent(swarm_node_up)"
     )
-    until(lambda: not query(wrong) and not active_alerts(), 480, "a healthy cluster")
+    until(lambda: not query(wrong), 480, "every node, task and target")
+
+
+def wait_until_quiet() -> None:
+    """Wait until no alert is pending or firing, and no planned work silences one."""
+    wait_until_scraped()
+    ignored = "|".join((*EXPECTED, "ReleaseFailed"))  # ReleaseFailed lasts for an hour
+
+    def is_quiet() -> bool:
+        found = query(f'ALERTS{{alertname!~"{ignored}"}} or cluster:planned_work')
+        assert not found, [one["metric"].get("alertname", "planned work") for one in found]
+        return True
+
+    until(is_quiet, 480, "a cluster without alerts")
 
 
 @dataclass
@@ -169,18 +136,3 @@ def receiver() -> Iterator[Inbox]:
             yield inbox
         finally:
             server.shutdown()
-
-
-@pytest.fixture(scope="session")
-def listening():
-    with receiver() as received:
-        yield received
-
-
-@pytest.fixture(autouse=True)
-def inbox(listening):
-    """What the receiver gets during the test."""
-    wait_until_healthy()
-    listening.alerts.clear()
-    listening.heartbeats = 0
-    return listening

@@ -1,5 +1,11 @@
-"""Each test begins with a healthy cluster, and repairs what it breaks."""
+"""The tests are independent, and their order saves time: site.yml silences alerts for minutes."""
 
-from tests.machines.monitoring import inbox, listening
+import pytest
 
-__all__ = ["inbox", "listening"]
+from tests.machines.monitoring import receiver
+
+
+@pytest.fixture(scope="session", autouse=True)
+def inbox():
+    with receiver() as received:
+        yield received

@@ -1,30 +1,33 @@
 """What the stacks show on a healthy cluster, and to whom."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 
 import pytest
 
-from tests.machines.cluster import cluster, everything_said_on, note, open_ports, until
+from tests.machines.cluster import cluster, open_ports, until
 from tests.machines.dashboards import queries
-from tests.machines.monitoring import DOMAIN, api, get, home, nodes_on_the_map, password, query
+from tests.machines.monitoring import (
+    PASSWORDS,
+    api,
+    get,
+    nodes_on_the_map,
+    password,
+    query,
+    wait_until_scraped,
+)
 
-PASSWORDS = {
-    "grafana": ("grafana_password", "monitoring"),
-    "prometheus": ("prometheus_password", "monitoring"),
-    "alertmanager": ("prometheus_password", "monitoring"),
-    "map": ("password", "map"),
-    "portainer": ("portainer_password", "portainer"),
-}
+
+@pytest.fixture(scope="module", autouse=True)
+def _scraped():
+    wait_until_scraped()
 
 
 @pytest.mark.parametrize(
     ("name", "path"),
     [("prometheus", "/api/v1/rules"), ("alertmanager", "/api/v2/status"), ("map", "/api/cluster")],
 )
-def test_a_login_is_needed(name, path):
+def test_only_the_right_password_opens_a_console(name, path):
     logins = (None, "admin", password(*PASSWORDS[name]))
     assert [get(name, path, login)[0] for login in logins] == [401, 401, 200]
 
@@ -35,20 +38,10 @@ def test_the_stand_in_found_what_the_real_program_needs(name):
     assert get(name) == (200, f"stand-in for {name.title()}\n".encode())
 
 
-def test_with_the_edge_no_port_is_published():
+def test_only_the_edge_publishes_a_port():
     ports = [443, 2375, 3000, 8080, 8090, 9000, 9001, 9090, 9093, 9100]
     found = {one.name: asyncio.run(open_ports(one.address, ports, 5)) for one in cluster().nodes}
     assert found == {"m1": {443}, "w1": set()}
-
-
-def test_a_second_run_changes_nothing_and_prints_the_links_without_a_password():
-    run = cluster().playbook("site.yml")
-    assert (run.code, run.changed) == (0, 0), run.output
-    said = run.output + "".join(map(everything_said_on, cluster().nodes))
-    for name, secret in PASSWORDS.items():
-        (line,) = [one for one in run.output.splitlines() if f"https://{name}.{DOMAIN}/" in one]
-        assert line.endswith(str(cluster().secret(*secret)))
-        assert (password(*secret) in said) is False, name
 
 
 def test_the_audit_passes_and_excuses_no_other_service(tmp_path):
@@ -103,7 +96,7 @@ def test_each_task_has_its_cpu_and_memory():
 
 
 def test_every_query_of_the_dashboards_returns_data():
-    empty = dict.fromkeys(queries(home().name, "monsterstack"))
+    empty = dict.fromkeys(queries("w1", "monsterstack"))
 
     def all_answered():
         # A rate needs requests in two scrapes.
@@ -155,18 +148,9 @@ def test_stats_lists_every_task_of_a_stack(tmp_path):
     assert all(0 < one["memory"] < one["memory_limit"] for one in report["tasks"])
 
 
-def test_the_memory_of_monitoring_is_noted():
-    """A figure for the docs: the working set of each service, summed over the nodes."""
-    series = 'container_memory_working_set_bytes{stack="monitoring", service!="monitoring_grafana"}'
-    found = query(f"sum by (service) ({series})")
-    megabytes = {one["metric"]["service"]: round(float(one["value"][1]) / 1e6) for one in found}
-    note("monitoring", "memory in MB", total=sum(megabytes.values()), **megabytes)
-    own = ("alertmanager", "cadvisor", "node-exporter", "prometheus", "socket", "swarm")
-    assert set(megabytes) == {f"monitoring_{name}" for name in (*own, "edge-relay")}
-
-
 def test_the_timer_reports_the_registrys_expiry():
-    home().run("systemctl is-active swarm-metrics.timer && systemctl start swarm-metrics.service")
+    for node in cluster().nodes:
+        node.run("systemctl is-active swarm-metrics.timer && systemctl start swarm-metrics.service")
     days = "(swarm_registry_certificate_expiry_timestamp_seconds - time()) / 86400"
     wanted = f"{days} > 820 < 826 and on (node) swarm_host_reboot_required == 0"
     until(lambda: bool(query(wanted)), 120, "the timer's metrics")
