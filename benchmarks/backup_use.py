@@ -1,6 +1,6 @@
 """A download against bare restic, and loading staging against pg_dump with pg_restore.
 
-    source bin/lib.sh; ensure_venv dev; molecule create -s upgrade
+    source bin/lib.sh; ensure_venv dev; molecule create -s three-servers
     python -m benchmarks.backup_use --megabytes 100 1000
 
 The two commands of a row alternate, on one server. Bare restic sends its output through the same
@@ -18,13 +18,11 @@ import time
 from collections.abc import Callable, Iterator
 
 from benchmarks.suite_lab import use_lab
-from tests.machines import growth, s3, servers
+from tests.machines import servers
 from tests.machines.cluster import Node, cluster, note
-from tests.machines.command import KEPT
 
-HOME = KEPT / "backup-use"
-LEDGER, S3_CA = servers.Ledger(HOME / "ledger"), HOME / "s3.pem"
-FILE = "/app/uploads/large"
+SHOP = servers.Shop()
+FILE = "/uploads/large"
 ROWS_PER_MEGABYTE = 5000
 FILL = (
     "CREATE TABLE large AS SELECT id, (SELECT string_agg(md5(id || '.' || part), '') "
@@ -34,15 +32,10 @@ FILL = (
 
 
 def set_up(bucket: str) -> None:
-    """Deploy the test application `ledger` with staging, and back it up to `bucket`."""
-    LEDGER.create()
-    host = f"ops@{cluster().managers[0].address}"
-    LEDGER.succeed("init", ".", "--host", host, "--domain", LEDGER.domain)
-    settings = LEDGER.folder / growth.VARIABLES / "lab"
-    shutil.copytree(cluster().inventory / "group_vars/all", settings)
-    LEDGER.succeed("add-staging", f"staging.{LEDGER.domain}")
-    LEDGER.succeed("apply")
-    LEDGER.succeed("add-backups", bucket, env={**s3.LOGIN, "AWS_CA_BUNDLE": str(S3_CA)})
+    """Add staging to the deployed project, and back it up to `bucket`."""
+    SHOP.succeed("add-staging", f"staging.{SHOP.domain}")
+    SHOP.succeed("deploy", "--stack", "shop-staging")
+    SHOP.succeed("add-backups", bucket, env=servers.LOGIN)
 
 
 def inside(service: str) -> tuple[Node, str]:
@@ -79,19 +72,19 @@ def report(title: str, pairs: list[tuple[float, float]]) -> None:
 def download(megabytes: int, runs: int) -> None:
     manager = cluster().managers[0]
     random = f"dd if=/dev/urandom of={FILE} bs=1MB count={megabytes} iflag=fullblock"
-    with changed("ledger_web", random, f"rm {FILE}"):
-        LEDGER.succeed("volume", "backup")
+    with changed("shop_files", random, f"rm {FILE}"):
+        SHOP.succeed("volume", "backup")
     snapshots = json.loads(manager.run("swarm-backup snapshots"))["snapshots"]
-    own = [snapshot for snapshot in snapshots if snapshot["volume"] == "ledger_uploads"]
+    own = [snapshot for snapshot in snapshots if snapshot["volume"] == "shop_uploads"]
     last = max(own, key=lambda snapshot: snapshot["time"])
     dump = f"sudo swarm-backup restic --no-lock dump {last['id']} {last['path']}/large"
 
     def ours() -> None:
-        LEDGER.succeed("volume", "download", "--stack", "ledger", FILE)
-        shutil.rmtree(LEDGER.folder / "artifacts/downloads")
+        SHOP.succeed("volume", "download", "--stack", "shop", FILE)
+        shutil.rmtree(SHOP.folder / "artifacts/downloads")
 
     def bare() -> None:
-        with tempfile.TemporaryFile(dir=LEDGER.folder) as file:
+        with tempfile.TemporaryFile(dir=SHOP.folder) as file:
             subprocess.run([*manager.ssh, dump], stdout=file, check=True)
 
     report(f"download, {megabytes} MB", [(seconds_of(ours), seconds_of(bare)) for _ in range(runs)])
@@ -99,24 +92,24 @@ def download(megabytes: int, runs: int) -> None:
 
 def load(megabytes: int, runs: int) -> None:
     def ours() -> None:
-        LEDGER.succeed("volume", "load", "db", "--stack", "ledger-staging", "--again")
+        SHOP.succeed("volume", "load", "db", "--stack", "shop-staging", "--again")
 
     def bare() -> float:
-        (source, dumping), (target, loading) = inside("ledger_db"), inside("ledger-staging_db")
-        target.run(f"{loading} createdb -U ledger bare")
+        (source, dumping), (target, loading) = inside("shop_db"), inside("shop-staging_db")
+        target.run(f"{loading} createdb -U shop bare")
         start = time.monotonic()
-        dump = f"sudo {dumping} pg_dump -U ledger -Fc -Z0 ledger"
-        restore = f"sudo {loading} pg_restore -U ledger -d bare"
+        dump = f"sudo {dumping} pg_dump -U shop -Fc -Z0 shop"
+        restore = f"sudo {loading} pg_restore -U shop -d bare"
         with subprocess.Popen([*source.ssh, dump], stdout=subprocess.PIPE) as sender:
             subprocess.run([*target.ssh, restore], stdin=sender.stdout, check=True)
         seconds = time.monotonic() - start
-        target.run(f"{loading} dropdb -U ledger bare")
+        target.run(f"{loading} dropdb -U shop bare")
         return seconds
 
     fill = FILL.format(rows=megabytes * ROWS_PER_MEGABYTE)
-    psql = 'psql -U ledger -c "{}"'.format
-    with changed("ledger_db", psql(fill), psql("DROP TABLE large")):
-        LEDGER.succeed("volume", "backup")
+    psql = 'psql -U shop -c "{}"'.format
+    with changed("shop_db", psql(fill), psql("DROP TABLE large")):
+        SHOP.succeed("volume", "backup")
         report(f"load, {megabytes} MB", [(seconds_of(ours), bare()) for _ in range(runs)])
 
 
@@ -127,11 +120,10 @@ def main() -> None:
     parser.add_argument("--megabytes", type=int, nargs="+", default=[100, 1000])
     parser.add_argument("--rows", nargs="+", choices=rows, default=list(rows))
     options = parser.parse_args()
-    use_lab("upgrade")
-    if is_new := servers.is_new():
-        shutil.rmtree(HOME, ignore_errors=True)
-    with s3.kept_in(HOME, S3_CA, str(cluster().machines.host_address)) as bucket:
-        if is_new:
+    use_lab("three-servers")
+    servers.deployed(cluster().managers[:1])
+    with servers.bucket() as bucket:
+        if not cluster().managers[0].run("find /etc -maxdepth 1 -name swarm-backup"):
             set_up(bucket)
         # A scheduled backup would share the server's processor with one command of a pair.
         cluster().managers[0].run("systemctl stop swarm-backup@backup.timer")

@@ -1,13 +1,15 @@
 """Compares the pause of `move-database` with its copy: python -m benchmarks.database_move
 
-The project is the Django shop of the suite `growth`, and a client places an order each second.
+The project is the Django shop in molecule/shared, and a client places an order each second.
 Between two moves the shop returns to its old database. Prints a Markdown table with the medians.
 
-Needs a new lab from `molecule create -s growth`, and an idle computer. The commands' output goes to
-artifacts/growth-commands.log.
+Needs a new lab from `molecule create -s three-servers`, and an idle computer. The commands' output
+goes to artifacts/three-commands.log.
 """
 
 import argparse
+import itertools
+import json
 import shutil
 import uuid
 from statistics import median
@@ -42,9 +44,10 @@ def move(shop: Any, has_moved: bool) -> tuple[float, float]:
         shop.succeed("deploy", "--old-database", "db")
         shop.forget_lost_writes()
     with suite.orders(shop) as times:
-        run = shop.succeed("move-database", "db", "--yes")
-    figures = suite.move_figures(shop, run, times)
-    return figures["pause"], figures["copy"]["seconds"]
+        shop.succeed("move-database", "db", "--yes")
+    release = json.loads((shop.folder / "artifacts/rolling_update/result.json").read_text())
+    (copy,) = release["database_copies"]
+    return max(late - early for early, late in itertools.pairwise(times)), copy["seconds"]
 
 
 def main() -> None:
@@ -53,7 +56,7 @@ def main() -> None:
     )
     parser.add_argument("--repeats", type=int, choices=range(1, 21), default=3, metavar="RUNS")
     options = parser.parse_args()
-    use_lab("growth")
+    use_lab("three-servers")
     shop = deployed_shop()
     runs = [move(shop, has_moved=number > 0) for number in range(options.repeats)]
     pause, copy = map(median, zip(*runs, strict=True))

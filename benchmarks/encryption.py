@@ -1,6 +1,6 @@
 """What an encrypted overlay network costs: pgbench on one node, and PostgreSQL on another.
 
-    source bin/lib.sh; ensure_venv dev; molecule create -s servers
+    source bin/lib.sh; ensure_venv dev; molecule create -s three-servers
     python -m benchmarks.encryption
 
 The same server is on a plain and an encrypted network, and the runs alternate between them.
@@ -20,7 +20,7 @@ NAME = "pgbench"
 NETWORKS = {"plain": "", "encrypted": "--opt encrypted=true"}
 SCRIPTS = {"default script": "", "select only": "--select-only"}
 SERVER = (
-    "PATH=$PATH:/usr/lib/postgresql/17/bin; initdb -D /tmp/data -U postgres"
+    "PATH=$PATH:/usr/lib/postgresql/18/bin; initdb -D /tmp/data -U postgres"
     " && echo host all all all trust >>/tmp/data/pg_hba.conf && exec postgres -D /tmp/data -h \\*"
     " -k /tmp"
 )
@@ -60,9 +60,10 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--seconds", type=int, default=10, help="the length of a pgbench run")
     options = parser.parse_args()
-    use_lab("servers")
+    use_lab("three-servers")
     server, client, _third = cluster().managers
-    with servers.deployed(), pair(server, client):
+    servers.deployed(cluster().managers)
+    with pair(server, client):
         for title, script in SCRIPTS.items():
             rates: dict[str, list[float]] = {kind: [] for kind in NETWORKS}
             for kind in [*NETWORKS] * options.runs:

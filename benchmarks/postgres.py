@@ -1,7 +1,8 @@
 """PostgreSQL on the lab: the pause of a failover, the proxy's cost, and a member's memory.
 
-    source bin/lib.sh; ensure_venv dev; molecule create -s postgres
-    CLUSTER_INVENTORY=molecule/postgres/inventory python -m benchmarks.postgres
+    source bin/lib.sh; ensure_venv dev
+    bin/lab -i benchmarks/postgres_lab/inventory up --kernel fast
+    CLUSTER_INVENTORY=benchmarks/postgres_lab/inventory python -m benchmarks.postgres
 
 A pause is the longest time without an acknowledged write, for the slowest client that stays up.
 """
@@ -62,8 +63,8 @@ def main() -> int:
     parser.add_argument("--seconds", type=int, default=20, help="the length of a pgbench run")
     options = parser.parse_args()
     runs = range(options.runs)
-    with postgres.deployed():
-        postgres.succeed("stop.yml", "stack=monitoring")  # it would take much of the lab's cores
+    with postgres.repository():
+        postgres.succeed("site.yml")
         postgres.wait_until_whole()
         samples = {
             "idle member, MB": [memory(node) for node in cluster().nodes],

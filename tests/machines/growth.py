@@ -1,11 +1,10 @@
-"""The two git repositories of the suite growth, and the clients of their sites.
+"""An application's git repository, the Django shop and WordPress, and a client that writes.
 
 All state is in HOME, so that a single test can run again on a lab that was kept.
 """
 
 import contextlib
 import http.client
-import itertools
 import json
 import os
 import shutil
@@ -21,10 +20,9 @@ from tests.machines.command import KEPT, monsterstack
 
 HOME = Path(os.environ.get("GROWTH_HOME", KEPT / "growth"))
 CA = HOME / "edge_ca.pem"  # the clients trust the first apply's CA to the end
-S3_CA = HOME / "s3.pem"
 VARIABLES = "inventory/group_vars/all"
 FROM_THE_MIRROR = """\
-postgres_env: {DEBIAN_IMAGE: "{{ lab_mirror }}/debian-patroni:17"}
+postgres_env: {DEBIAN_IMAGE: "{{ lab_mirror }}/debian-patroni:18", POSTGRES_VERSION: 18}
 postgres_proxy_image: "{{ lab_mirror }}/debian-haproxy:3.0"
 """
 
@@ -215,15 +213,6 @@ def orders(shop, node=None):
         done.set()
         client.join()
     shop.assert_intact(node, 120)
-
-
-def move_figures(shop, run, times):
-    """Return a move's durations. Its pause is the longest gap between the `times` of `orders`."""
-    release = json.loads((shop.folder / "artifacts/rolling_update/result.json").read_text())
-    (copy,) = release["database_copies"]
-    pause = round(max(late - early for early, late in itertools.pairwise(times)), 1)
-    ratio = round(pause / copy["seconds"], 1)
-    return {"seconds": run.seconds, "pause": pause, "copy": copy, "ratio": ratio}
 
 
 def _objects():

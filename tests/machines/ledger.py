@@ -1,13 +1,11 @@
 """Compare the writes that the stack ledger saw acknowledged with the rows of its database."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from pathlib import Path
 from typing import NamedTuple
 
-WRITER = Path(__file__).resolve().parents[2] / "molecule/postgres/stacks/ledger/writer.py"
+WRITER = Path(__file__).resolve().parents[2] / "molecule/shared/stacks/ledger/writer.py"
 TABLE = "CREATE TABLE IF NOT EXISTS ledger (writer text, number integer)"
 ROWS = "SELECT writer || ' ' || number FROM ledger"
 

@@ -1,6 +1,4 @@
-"""The stacks postgres and ledger on the machines of the suite postgres."""
-
-from __future__ import annotations
+"""The stack postgres on a lab's machines, and the stack ledger that writes to it."""
 
 import contextlib
 import json
@@ -49,16 +47,6 @@ def repository() -> Iterator[bool]:
         yield is_new
 
 
-@contextlib.contextmanager
-def deployed() -> Iterator[None]:
-    """On new machines, deploy one member and grow to three under writes."""
-    with repository() as is_new:
-        if is_new:
-            succeed("site.yml", "suite_members=m1")
-        succeed("site.yml")
-        yield
-
-
 def inside(node: Node, service: str, script: str, seconds: float = 120) -> str:
     container = (
         f"$(docker ps -ql -f status=running -f label=com.docker.swarm.service.name={service})"
@@ -66,9 +54,9 @@ def inside(node: Node, service: str, script: str, seconds: float = 120) -> str:
     return node.run(f"docker exec {container} sh -c {shlex.quote(script)}", seconds).strip()
 
 
-def query(statement: str, stack: str = "ledger") -> str:
-    script = f'psql -qAt "$(cat /run/secrets/main_url)" -c {shlex.quote(statement)}'
-    return inside(cluster().managers[0], f"{stack}_writer", script)
+def query(statement: str, database: str = "postgres") -> str:
+    """Return the rows that the primary gives its superuser."""
+    return inside(primary(), MEMBER, shlex.join(["psql", "-At", database, "-c", statement]))
 
 
 def report() -> Any:
@@ -78,10 +66,6 @@ def report() -> Any:
 def primary() -> Node:
     members = report()["status"]["members"]
     return cluster().node(next(entry["name"] for entry in members if entry["role"] == "primary"))
-
-
-def databases() -> list[str]:
-    return inside(primary(), MEMBER, "psql -Atc 'SELECT datname FROM pg_database'").split()
 
 
 def others(node: Node) -> list[Node]:
@@ -112,11 +96,6 @@ def wait_for_members() -> None:
 def wait_until_whole() -> None:
     wait_for_members()
     wait_for_writes(cluster().nodes)
-
-
-def lost() -> set[str]:
-    acknowledged = [write for node in cluster().nodes for write in writes(node)]
-    return ledger.lost(acknowledged, query(ledger.ROWS))
 
 
 def forget_writes() -> None:

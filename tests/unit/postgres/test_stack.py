@@ -173,7 +173,7 @@ def test_the_stacks_pass_the_lint(tmp_path, stack, part):
     report, rendered = tmp_path / "lint.json", tmp_path / "stack.yml"
     given = {"stack": stack, "stacks": ["ledger", "postgres", "monitoring"], "offline": True}
     given |= {"report": str(report), "render": str(rendered), "credentials_dir": str(tmp_path)}
-    inventory = ("-i", "molecule/postgres/inventory")
+    inventory = ("-i", "benchmarks/postgres_lab/inventory")
     done = ansible_playbook(*inventory, "playbooks/lint.yml", "-e", json.dumps(given))
     assert done.returncode == 0, done.stdout
     findings = json.loads(report.read_text())["findings"]

@@ -1,1 +1,0 @@
-SELECT text, author FROM notes

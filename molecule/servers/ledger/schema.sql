@@ -1,1 +1,0 @@
-CREATE TABLE IF NOT EXISTS notes (text text, author text);
