@@ -192,8 +192,7 @@ CONTAINERS = (
     _PICTURES,
     _PAGE,
     replace(_PAGE, tag="2.0"),
-    # As an image on top of python:slim is: without the curl of the tutorial's health check.
-    replace(_PYTHON, name=_PAGE.name, tag="slim", command=("python3", "-m", "http.server", "5000")),
+    replace(_PAGE, tag="broken", command=("python3", "-c", "raise SystemExit('it crashes')")),
     *monitoring.CONTAINERS,
     postgres.BASE,
     postgres.NEXT,

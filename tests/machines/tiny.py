@@ -1,8 +1,6 @@
 """A stack that comes up in seconds, for the many ways in which a release can go: services of one
 Python program on the lab's own image, written anew for each release."""
 
-from __future__ import annotations
-
 import base64
 import copy
 import json
@@ -17,9 +15,6 @@ PORT = 5100
 PROBE = {"path": "/", "contains": "hello"}
 SMOKE = [{"name": "the page", **PROBE}]
 PYTHON = "{{ lab_mirror }}/debian-python:3.13"
-# A service whose image a test chooses, as `images={"python": PYTHON, "other": OTHER_IMAGE}`.
-OTHER = {"image": "{{ image.other }}", "command": ["sleep", "1000000"], "stop_grace_period": "1s"}
-OTHER_IMAGE = "{{ lab_mirror }}/debian-registry:2.8"
 # What answers the page: its version in a header, as the probe wants it. `wait` is in seconds.
 SERVER = """
 import http.server, os, time
@@ -155,15 +150,18 @@ class Tiny:
     def write(
         self,
         services: dict[str, Any],
-        version: str = "",
         volumes: Sequence[str] = (),
         networks: Mapping[str, Any] | None = None,
         **definition: Any,
     ) -> None:
         """The stack file and what stands beside it. JSON is YAML too."""
-        whole = {**({"version": version} if version else {}), "services": services}
+        whole: dict[str, Any] = {"services": services}
         whole |= {"volumes": {name: {} for name in volumes}} if volumes else {}
         whole |= {"networks": networks} if networks else {}
+        used = {name for service in services.values() for name in service.get("secrets", ())}
+        for name in sorted(used):
+            secret = {"external": True, "name": f"{{{{ secret_names.{name} }}}}"}
+            whole.setdefault("secrets", {})[name] = secret
         text = json.dumps(whole, indent=1)
         (self.folder / "compose.yml.j2").write_text(text, encoding="utf-8")
         known = {"tag": "1", "images": {"python": PYTHON}, "settings": {"port": self.port}}

@@ -14,7 +14,7 @@ docker stop:
   where:
     - plugins/module_utils/backup/archive_restore.py
 docker image prune:
-  test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
+  test: "molecule/hosts/tests/test_07_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
     - plugins/module_utils/diagnostics/doctor_nodes.py
 docker builder prune:
@@ -36,7 +36,7 @@ docker service rm:
   where:
     - plugins/module_utils/release/leftover_job.py
 docker service update --force:
-  test: "molecule/diagnostics/tests/test_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
+  test: "molecule/hosts/tests/test_07_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
     - plugins/module_utils/diagnostics/doctor_discovery.py
     - plugins/module_utils/diagnostics/doctor_services.py
@@ -69,7 +69,7 @@ systemctl restart docker:
     - plugins/module_utils/diagnostics/doctor_nodes.py
     - plugins/module_utils/diagnostics/doctor_services.py
 -e confirm:
-  test: "molecule/release/tests/test_operations.py::test_teardown"
+  test: "molecule/release/tests/test_1_adoption.py::test_a_teardown_needs_the_stacks_name_and_removes_data_only_on_request"
   where:
     - plugins/module_utils/preflight/refusals.py
 -e prune:
@@ -123,12 +123,12 @@ systemctl restart docker:
     - plugins/lookup/certificates.py
     - plugins/module_utils/credential/plan.py
 -e release_lock:
-  test: "molecule/release/tests/test_locks.py::test_a_lock_is_freed_by_name"
+  test: "molecule/release/tests/test_2_rollouts.py::test_a_release_keeps_its_lock_and_the_same_command_finishes_it_after_a_kill"
 -e swarm:
   destroys: "tests/unit/release/test_teardown.py::test_removing_the_swarm_is_rejected_while_other_stacks_run"
 -e volumes:
-  destroys: "molecule/release/tests/test_operations.py::test_teardown"
+  destroys: "molecule/release/tests/test_1_adoption.py::test_a_teardown_needs_the_stacks_name_and_removes_data_only_on_request"
 docker stack rm:
-  compared: "molecule/release/tests/test_operations.py::test_teardown"
+  compared: "molecule/release/tests/test_1_adoption.py::test_a_teardown_needs_the_stacks_name_and_removes_data_only_on_request"
 docker volume rm:
-  compared: "molecule/release/tests/test_operations.py::test_teardown"
+  compared: "molecule/release/tests/test_1_adoption.py::test_a_teardown_needs_the_stacks_name_and_removes_data_only_on_request"

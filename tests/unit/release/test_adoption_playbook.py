@@ -25,7 +25,7 @@ from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage
 
 pytestmark = needs_client
 
-LEGACY = PROJECT / "molecule/takeover/stacks/legacy"
+LEGACY = PROJECT / "molecule/release/stacks/legacy"
 DIGEST = "sha256:" + "ab" * 32
 
 
@@ -226,7 +226,7 @@ def test_adoption_changes_no_service_and_the_next_run_is_a_no_op(
     assert len(re.findall("^changed: ", done.output, re.MULTILINE)) == 2, done.output
     assert not done.order("docker_stack", "_stack_secrets")
     taken = record(swarm)
-    assert taken["images"]["web"] == f"python:3.13-slim@{DIGEST}"
+    assert taken["images"]["web"] == f"python:3.15-slim@{DIGEST}"
     assert set(taken["adopted"].values()) == {"legacy_token", "legacy_page"}
 
 

@@ -1,4 +1,0 @@
----
-stack_definition:
-  routes:
-    - {host: "{{ stack }}.test", service: web, port: 8000}
