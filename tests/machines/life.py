@@ -1,7 +1,5 @@
 """What a manager says of nodes and services, and whether a machine has rebooted."""
 
-from __future__ import annotations
-
 from tests.machines.cluster import Node, cluster
 
 
@@ -23,11 +21,9 @@ def node_of(service: str) -> Node:
     return cluster().node(cluster().tasks(service)[0]["Node"])
 
 
-def managers_seen_by(node: Node, *without: str) -> str:
-    """`docker node ls`, as far as a manager can say, without some of the nodes."""
-    command = "docker node ls --format '{{.Hostname}} {{.ManagerStatus}}' 2>&1 || :"
-    lines = node.run(command).splitlines()
-    return "\n".join(line for line in lines if line.split()[0] not in without)
+def has_leader(manager: Node) -> bool:
+    """Whether a manager belongs to a quorum."""
+    return "Leader" in manager.run("timeout 10 docker node ls 2>&1 || :")
 
 
 def boot_id(node: Node) -> str:

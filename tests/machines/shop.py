@@ -1,102 +1,54 @@
-"""For the suite `cluster`: its stack `shop`, clients of it, and steps that its tests share."""
+"""For the suite `cluster`: its stack `shop`, and the steps that its tests share."""
 
-from __future__ import annotations
-
-import json
-import math
+import contextlib
 import shutil
-import threading
+import subprocess
+import sys
 import time
 import uuid
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import pytest
+from tests.machines import health, visitors
+from tests.machines.cluster import (
+    PROJECT,
+    Node,
+    Run,
+    cluster,
+    environment,
+    extra,
+    result_of,
+    run_here,
+    until,
+)
+from tests.machines.life import leader, listed
+from tests.machines.storage import Stack
+from tests.unit.cli.test_terminal import MAIN
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.secure import Ways
-from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import sender as probe
-from tests.machines import health
-from tests.machines.cluster import PROJECT, Cluster, Node, Run, cluster, extra, until
-from tests.machines.life import leader, listed, node_of
-
-SUITE = "cluster"
 STACKS = PROJECT / "molecule/cluster/stacks"
+SHOP = "stack=shop"
 WEB, STORE = "shop_web", "shop_store"
-PORT, REPLICAS = 5100, 3
+PORT, REPLICAS = 5100, 2
 PIN = "monsterstack.shop"
 DATA = "/var/lib/docker/volumes/shop_data/_data"
-REGISTRY_DATA = "/var/lib/docker/volumes/registry_data/_data"
 AUTOLOCK = "swarm/EncryptionConfig/AutoLockManagers"
-
-# Each takes one to four minutes.
-rare = pytest.mark.sampled(2, "rare")
-
-
-class Clients:
-    """Requests for the page through these nodes, while the block runs.
-
-    Times are seconds since the block began.
-    """
-
-    RATE = 10
-
-    def __init__(self, nodes: Iterable[Node]) -> None:
-        addresses = [node.address for node in nodes]
-        self._shots = probe.schedule(self.RATE, 1800, addresses)
-        self._samples: list[probe.Sample] = []
-        self._over = threading.Event()
-        self._thread = threading.Thread(target=self._ask, daemon=True)
-
-    def __enter__(self) -> Clients:
-        self._started = time.monotonic()
-        self._thread.start()
-        self.go_on(2)
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self._over.set()
-        self._thread.join()
-
-    def _ask(self) -> None:
-        people = probe.Visitors(Ways(PORT, None), {"contains": "hello"}, timeout=5)
-        probe.run(self._shots, people.shoot, self._samples.append, self._over.is_set)
-        people.close()
-
-    def now(self) -> float:
-        return time.monotonic() - self._started
-
-    def go_on(self, seconds: float = 5) -> None:
-        """Waits until the requests of so many further seconds have ended."""
-        since, count = self.now(), seconds * self.RATE
-        until(lambda: sum(one.at >= since for one in self._samples) >= count, seconds + 60)
-
-    def lost(self, since: float = 0, before: float = math.inf) -> list[probe.Sample]:
-        """The failed requests that were sent in this time; fails the test if none was sent."""
-        sent = [one for one in self._samples if since <= one.at < before]
-        assert sent
-        return [one for one in sent if one.kind != "ok"]
-
-    def figures(self) -> dict[str, int]:
-        return {"requests": len(self._samples), "failed": len(self.lost())}
+ZONE_A = "node.labels.zone == a"
+DETECTED = 15  # seconds after which the proxies send nothing to a dead node
 
 
 # Nodes
 
 
-def data_worker() -> Node:
-    return cluster().node("w1")
-
-
-def spare_worker() -> Node:
-    """The worker without data."""
-    return cluster().node("w2")
+def worker() -> Node:
+    """The node with the shop's data."""
+    return cluster().workers[0]
 
 
 def spare_manager() -> Node:
-    """A manager that neither leads nor has the registry."""
-    busy = (leader(), node_of("registry"))
-    return next(node for node in reversed(cluster().managers) if node not in busy)
+    """A manager that neither leads nor runs an application."""
+    busy = leader()
+    return next(node for node in reversed(cluster().managers) if node != busy)
 
 
 def without(victim: Node) -> list[Node]:
@@ -104,9 +56,8 @@ def without(victim: Node) -> list[Node]:
     return [node for node in cluster().nodes if node != victim]
 
 
-def inspect(node: Node, through: Node | None = None) -> dict[str, Any]:
-    manager = through or cluster().managers[0]
-    found: dict[str, Any] = manager.docker(f"node inspect {node.name}")[0]
+def inspect(node: Node) -> dict[str, Any]:
+    found: dict[str, Any] = cluster().managers[0].docker(f"node inspect {node.name}")[0]
     return found
 
 
@@ -118,8 +69,53 @@ def members(through: Node) -> dict[str, tuple[str, str, dict[str, str]]]:
     }
 
 
+def identity(manager: Node) -> list[str]:
+    """What makes the swarm the same one: its ID and the IDs of its secrets."""
+    return sorted(
+        manager.run("docker info -f '{{.Swarm.Cluster.ID}}'; docker secret ls -q").split()
+    )
+
+
 def swarm_state(node: Node) -> str:
     return node.run("docker info --format '{{.Swarm.LocalNodeState}}'").strip()
+
+
+@contextlib.contextmanager
+def paused(node: Node) -> Iterator[None]:
+    """Keep new tasks off a node meanwhile."""
+    manager, update = cluster().managers[0], f"docker node update {node.name} --availability"
+    try:
+        manager.run(f"{update} pause")
+        yield
+    finally:
+        manager.run(f"{update} active")
+
+
+@contextlib.contextmanager
+def hung_engine(node: Node) -> Iterator[None]:
+    """Freeze a node's engine meanwhile. Its containers keep running."""
+    pid = node.run("cat /run/docker.pid").strip()
+    try:
+        node.run(f"kill -STOP {pid}")
+        yield
+    finally:
+        node.run(f"! grep -qsx dockerd /proc/{pid}/comm || kill -CONT {pid}")
+
+
+def spare_leader() -> Node:
+    """The leader, after an election if the first manager led."""
+    first, witness, _third = cluster().managers
+    if leader() == first:
+        with hung_engine(first):
+            wait_for_another_leader(first, witness)
+        wait_until_served()
+    return leader()
+
+
+def wait_for_another_leader(victim: Node, witness: Node) -> None:
+    command = "timeout 10 docker node ls --format '{{.ManagerStatus}} {{.Hostname}}'"
+    others = {f"Leader {node.name}" for node in without(victim)}
+    until(lambda: bool(others & set(witness.run(command).splitlines())), 120, "another leader")
 
 
 def engine_starts() -> dict[str, str]:
@@ -162,15 +158,15 @@ def wait_until_moved(victim: Node) -> None:
 
 def is_spread() -> bool:
     places = list(running(WEB).values())
-    return len(places) == REPLICAS and set(places) == {node.name for node in cluster().workers}
+    return sorted(places) == [cluster().managers[0].name, worker().name]
 
 
 def spread() -> None:
-    """Lets both workers have a replica. Swarm replaces a killed one on the empty worker."""
+    """Lets both nodes of the zone have a replica. Swarm replaces a killed one on the empty node."""
     if not is_spread():
         node, container = cluster().containers(WEB)[0]
         node.run(f"docker kill {container}")
-        until(is_spread, 90, "both workers have a replica")
+        until(is_spread, 90, "both nodes have a replica")
         wait_until_served()
 
 
@@ -181,38 +177,37 @@ def status(node: Node, path: str) -> int:
 def write_data() -> str:
     """Puts a new file into the store's volume; returns its path on the page."""
     name = uuid.uuid4().hex
-    data_worker().run(f"touch {DATA}/{name} && sync")
+    worker().run(f"touch {DATA}/{name} && sync")
     return f"/{name}"
 
 
 def wait_until_served(path: str = "/?store") -> None:
-    """Until the cluster is healthy, and each node gets this path from the store."""
+    """Until the cluster is healthy, each node gets this path from the store, and the edge works."""
     assert not health.lasting_problems(cluster(), 180)
     until(lambda: len(running(WEB)) == REPLICAS, 120, "all replicas run")
     nodes = cluster().nodes * REPLICAS
     until(lambda: all(status(node, path) == 200 for node in nodes), 120, f"{path} is served")
+    visitors.wait_until_served()
 
 
-def forgotten(node: Node, tasks: Iterable[str], network: str = "ingress") -> list[str]:
-    """Those of these tasks for which a node's network has no endpoint."""
-    endpoints = json.dumps(node.docker(f"network inspect --verbose {network}")[0].get("Services"))
-    return [task for task in tasks if task not in endpoints]
+def further_stack(folder: Path, name: str) -> Stack:
+    """A plain stack beside the shop, which the inventory names."""
+    shutil.copytree(STACKS, folder / "stacks")
+    return Stack(folder, name)
 
 
-def repair_endpoints() -> None:
-    """The workaround of docs/known-faults.md, for the services that need it after a partition."""
-    until(lambda: set(listed().values()) == {"Ready"}, 180, "all nodes are ready")
-    # The store has no endpoint in the routing mesh, and only nodes with a task know its network.
-    inside = [cluster().node(name) for name in {data_worker().name, *running(WEB).values()}]
-    looks = {
-        WEB: (cluster().nodes, "ingress"),
-        "registry": (cluster().nodes, "ingress"),
-        STORE: (inside, "shop_inside"),
-    }
-    for service, (nodes, network) in looks.items():
-        tasks = running(service)
-        if any(forgotten(node, tasks, network) for node in nodes):
-            cluster().managers[0].run(f"docker service update --quiet --force {service}", 300)
+def move_to_worker(stack: Stack) -> None:
+    """Have Swarm replace the task of `web` on the worker, without a change of the service."""
+    first = cluster().managers[0]
+    if stack.node() == first:
+        with paused(first):
+            kill_task(stack)
+            until(lambda: stack.node() == worker(), 90, "a task on the worker")
+
+
+def kill_task(stack: Stack) -> None:
+    ((node, container),) = cluster().containers(f"{stack.name}_web")
+    node.run(f"docker kill {container}")
 
 
 # Playbooks
@@ -236,45 +231,33 @@ def errors(run: Run) -> str:
     return run.errors
 
 
-def figures(run: Run) -> dict[str, Any]:
-    """Of a run with probes."""
-    requests = sum(one["requests"] for one in run.result["probes"])
-    return {"seconds": run.seconds, "requests": requests, "failed": run.lost}
+def play_in_outage(*words: str) -> Run:
+    """Run ansible-playbook without the comparison of Specs, which waits for silent managers."""
+    command, began = ["ansible-playbook", "-i", str(cluster().inventory), *words], time.monotonic()
+    done = run_here(command, PROJECT, environment(), 900)
+    return Run(done.returncode, done.stdout, time.monotonic() - began, result_of(words))
 
 
-def doctor(folder: Path) -> tuple[Run, list[dict[str, str]]]:
-    """The run of doctor.yml and its findings."""
-    report = folder / "doctor.json"
-    report.unlink(missing_ok=True)
-    run = play("playbooks/doctor.yml", f"report={report}")
-    assert report.exists(), run.output
-    return run, json.loads(report.read_text("utf-8"))["findings"]
+def command_words(name: str, stack: str, *more: str) -> list[str]:
+    """The arguments of the command monsterstack for a stack of this cluster."""
+    return [name, "-i", str(cluster().inventory), "-s", stack, *more]
 
 
-def site_with(
-    folder: Path, groups: Mapping[str, Mapping[Node, Any]], *words: str, meant: Iterable[str] = ()
-) -> Run:
-    """Runs site.yml with a copy of the inventory that has these nodes and host variables."""
-    inventory = folder / cluster().inventory.name
-    shutil.copytree(cluster().inventory, inventory, dirs_exist_ok=True)
-    shutil.copytree(STACKS, folder / "stacks", dirs_exist_ok=True)
-    hosts = {
-        group: {
-            "hosts": {
-                node.name: {"ansible_host": node.address, "zone": node.zone, **variables}
-                for node, variables in nodes.items()
-            }
-        }
-        for group, nodes in groups.items()
-    }
-    (inventory / "hosts.yml").write_text(json.dumps(hosts), encoding="utf-8")
-    words = ("-e", f"credentials_dir={cluster().credentials}", *words)
-    copy = Cluster(inventory, cluster().managers, cluster().workers)
-    return copy.playbook("site.yml", *words, meant=list(meant))
+def command(name: str, stack: str, *more: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        [sys.executable, "-c", MAIN, *command_words(name, stack, *more)],
+        input="",
+        capture_output=True,
+        text=True,
+        cwd=PROJECT,
+        env=environment(),
+        timeout=600,
+        check=False,
+    )
 
 
 def converge() -> None:
-    """Undoes what site.yml can undo, if a test has left it: missing nodes, roles and autolock."""
+    """Undoes what site.yml can undo, if a test has left it: missing nodes, and autolock."""
     cluster().lab("on", *(node.name for node in cluster().nodes))
     if health.lasting_problems(cluster(), 20) or cluster().specs().get(AUTOLOCK):
         succeed("site.yml")

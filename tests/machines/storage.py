@@ -1,13 +1,11 @@
 """Plain stacks whose services do nothing but have volumes, and what their containers see."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path
 from typing import Any
 
-from tests.machines.cluster import PROJECT, SHARED_STACKS, Node, Run, cluster, until
+from tests.machines.cluster import SHARED_STACKS, Node, Run, cluster, until
 
 # What a copy gets wrong most easily.
 FILL = """
@@ -34,12 +32,7 @@ for path in sorted([pathlib.Path("/data"), *pathlib.Path("/data").rglob("*")]):
         print(stat.st_nlink, [(name, os.getxattr(path, name)) for name in names])
         print(hashlib.sha256(path.read_bytes()).hexdigest())
 """
-
-
-def lose_power(stack: Stack) -> float:
-    """Cuts the power of the node on which a service writes synced files. Fails unless it comes
-    back elsewhere with all of them; returns the seconds until then."""
-    write = """
+WRITE_SYNCED = """
 import os
 for number in range(40):
     with open(f"/data/synced-{number}", "w") as file:
@@ -48,19 +41,6 @@ for number in range(40):
         os.fsync(file.fileno())
     os.fsync(os.open("/data", os.O_RDONLY))
 """
-    stack.inside("python3", "-c", write)
-    listing, home = stack.inside("python3", "-c", LISTING), stack.node()
-    assert listing.count("synced-") == 40
-    cluster().lab("off", home.name)
-    try:
-        seconds = until(lambda: stack.node() != home, 240, "a task on another node")
-        assert stack.inside("python3", "-c", LISTING) == listing
-    finally:
-        cluster().lab("on", home.name)
-    until(lambda: "synced-39" in home.run(f"ls /mnt/shared/{stack.name}/data"), 120, "a mount")
-    ready = f"docker node inspect {home.name} --format '{{{{.Status.State}}}}'"
-    until(lambda: cluster().managers[0].run(ready).strip() == "ready", 120, "a ready node")
-    return seconds
 
 
 def image() -> str:
@@ -80,9 +60,8 @@ class Stack:
 
     def __init__(self, folder: Path, name: str) -> None:
         self.name, self.folder = name, folder / "stacks" / name
-        # Beside the scenario's own, of which the inventory speaks.
-        for others in (PROJECT / "molecule/storage/stacks", SHARED_STACKS):
-            shutil.copytree(others, self.folder.parent, dirs_exist_ok=True)
+        # The inventory may name one of these too.
+        shutil.copytree(SHARED_STACKS, self.folder.parent, dirs_exist_ok=True)
         self.folder.mkdir()
         self.variables: dict[str, Any] = {}
 

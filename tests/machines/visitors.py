@@ -1,7 +1,5 @@
 """Clients of the edge, and the virtual IP that they come to."""
 
-from __future__ import annotations
-
 import http.client
 import os
 import threading
@@ -16,7 +14,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import (
 from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import sender as probe
 from lab import machines, plan
 from tests.machines.cluster import Node, cluster, until
-from tests.machines.kiosk import HOST, wait_until_whole
+
+HOST = "shop.local"
 
 
 class Visitors:
@@ -121,7 +120,7 @@ class Visitors:
                 self.forms.append(type(error).__name__)
 
     def figures(self) -> dict[str, Any]:
-        """For a table of a scenario."""
+        """A row of benchmarks/cluster_faults.py."""
         names = ("requests", "failed", "longest_gap")
         times = {name: self.report["seconds"][name] for name in ("p50", "max")}
         repeated = self.report["reopened"]
@@ -143,16 +142,28 @@ def holders() -> list[Node]:
     return [node for node in cluster().managers if address in node.run("ip -brief address")]
 
 
+def give_address_to(node: Node) -> None:
+    """Move the virtual IP to a manager. It does not move back when the others return."""
+    if holders() == [node]:
+        return
+    others = [other for other in cluster().managers if other != node]
+    try:
+        for other in others:
+            other.run("systemctl stop keepalived")
+        until(lambda: holders() == [node], 30, f"{node.name} has the virtual IP")
+    finally:
+        for other in others:
+            other.run("systemctl start keepalived")
+
+
 def spare_the_first_manager() -> None:
     """Lets another manager have the address.
 
-    The first one builds, has the registry and leads. On the lab's one slow processor that leaves
-    too little for the visitors' handshakes: docs/measurements.md, "The edge".
+    The first one builds, has the registry and runs tasks. On the lab's one slow processor that
+    leaves too little for the visitors' handshakes: docs/measurements.md, "The edge".
     """
-    first = cluster().managers[0]
-    if first in holders():
-        first.run("systemctl restart keepalived")  # the address does not move back
-    until(lambda: [node == first for node in holders()] == [False], 20)
+    if holder() == cluster().managers[0]:
+        give_address_to(cluster().managers[-1])
 
 
 def holder() -> Node:
@@ -181,8 +192,7 @@ def ask_from(node: Node) -> str:
 
 
 def wait_until_served(seconds: float = 120) -> None:
-    """Until all tasks run, every proxy serves the page, and one node has the address."""
-    wait_until_whole()
+    """Until every proxy serves the page, and one node has the address."""
     addresses = [shared_address(), *(node.address for node in cluster().managers)]
     until(
         lambda: all(ask(one).status == 200 for one in addresses) and len(holders()) == 1,

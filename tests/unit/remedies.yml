@@ -22,12 +22,12 @@ docker builder prune:
   where:
     - plugins/module_utils/diagnostics/doctor_nodes.py
 docker node update --label-add:
-  test: "molecule/cluster/tests/test_nodes.py::test_a_pin_on_no_node_or_on_two_moves_no_data"
+  test: "molecule/cluster/tests/test_6_nodes.py::test_a_pin_on_no_node_or_on_two_moves_no_data"
   where:
     - plugins/module_utils/lint/data.py
     - plugins/module_utils/release/pins.py
 docker node update --label-rm:
-  test: "molecule/cluster/tests/test_nodes.py::test_a_pin_on_no_node_or_on_two_moves_no_data"
+  test: "molecule/cluster/tests/test_6_nodes.py::test_a_pin_on_no_node_or_on_two_moves_no_data"
   where:
     - plugins/module_utils/release/pins.py
 # Of a job that hangs, after a look at its log.
@@ -41,7 +41,7 @@ docker service update --force:
     - plugins/module_utils/diagnostics/doctor_discovery.py
     - plugins/module_utils/diagnostics/doctor_services.py
 docker swarm leave:
-  test: "molecule/cluster/tests/test_nodes.py::test_a_worker_that_leaves_comes_back_with_labels_and_data"
+  test: "molecule/cluster/tests/test_6_nodes.py::test_a_removed_manager_and_a_worker_that_left_come_back_with_labels_and_data"
   where:
     - plugins/module_utils/preflight/hosts.py
 # In archive_restore.py only for workers of a swarm that has no state any more, and for managers whose state was copied away.
@@ -58,9 +58,9 @@ cp -a:
     - plugins/module_utils/backup/archive_restore.py
     - plugins/module_utils/lint/hidden_code.py
 systemctl stop docker:
-  test: "molecule/cluster/tests/test_maintenance.py::test_dockers_data_move_to_another_disk"
+  test: "molecule/cluster/tests/test_4_maintenance.py::test_dockers_data_moves_to_another_disk_without_loss"
 systemctl restart docker:
-  test: "molecule/cluster/tests/test_engines.py::test_an_unresponsive_engine_loses_nothing"
+  test: "molecule/cluster/tests/test_3_managers.py::test_a_hung_engine_is_named_and_the_advised_restart_loses_nothing"
   where:
     - plugins/module_utils/hosts/dockerd.py
     - plugins/module_utils/diagnostics/doctor_credentials.py
@@ -100,7 +100,7 @@ systemctl restart docker:
     - plugins/module_utils/engine/replacement_record.py
 # In adoption.py it takes nothing away: tests/unit/release/test_adoption_playbook.py obeys it.
 # In node_drain.py it moves tasks off a node; quorum is never forced: tests/unit/nodes/test_modules.py.
-# In data.py it removes nothing: molecule/storage/tests/test_1_guard.py finds the old data afterwards.
+# In data.py it removes nothing: molecule/cluster/tests/test_5_storage.py finds the old data afterwards.
 # In images/request.py it only builds a missing tag.
 -e force:
   test: "tests/unit/backup/test_archive_plan.py::test_a_backup_with_two_managers_warns_of_the_brief_quorum_loss"

@@ -1,5 +1,5 @@
 ---
-# A stack without a build that has what nodes can lose: replicas, a secret, an encrypted network and pinned data.
+# A stack without a build that has what nodes can lose: a route, a secret, an encrypted network and pinned data.
 stack_definition:
   tag: "1"
   images:
@@ -16,5 +16,7 @@ stack_definition:
   probe: {path: /, contains: hello}
   smoke:
     - {name: the page, path: /, contains: hello}
+  routes:
+    - {service: web, host: shop.local, port: 8000, answer_within: 1s}
   settings:
     port: 5100
