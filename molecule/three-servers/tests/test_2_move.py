@@ -5,12 +5,13 @@ import pytest
 from tests.machines import postgres
 from tests.machines.cluster import cluster
 from tests.machines.dry_runs import dry_run
-from tests.machines.growth import orders
+from tests.machines.growth import VARIABLES, orders
 from tests.machines.servers import DEFINITION, OVERRIDE
 
 pytestmark = pytest.mark.machines
 
 MOVE = ("move-database", "db", "--yes")
+SETTINGS = f"{VARIABLES}/cluster.yml"
 
 
 def services():
@@ -49,6 +50,46 @@ def test_a_rollback_and_an_outdated_clone_cannot_return_to_the_old_data(shop, tm
     clone.git("checkout", "HEAD~", "--", DEFINITION)
     for run in (shop.change_nothing("rollback", code=2), clone.change_nothing("deploy", code=2)):
         assert "shop_main" in run.errors
+
+
+def test_a_return_on_purpose_has_the_rows_from_before_the_move(shop):
+    shop.git("checkout", "HEAD~", "--", DEFINITION)
+    shop.succeed("deploy", "--old-database", "db")
+    assert set() < shop.stored() < shop.acknowledged()
+    shop.forget_lost_writes()
+
+
+def test_a_move_that_fails_after_a_write_keeps_that_write_and_is_completed(shop, undo):
+    undo(shop.git, "checkout", "HEAD", "--", OVERRIDE, DEFINITION)
+    script = """psql "$$DATABASE_URL" -c "INSERT INTO notes VALUES ('by the job')" && false"""
+    with shop.editing(OVERRIDE) as document:
+        document["services"]["migrate"] = {"command": ["sh", "-c", script]}
+    run = shop.run(*MOVE)
+    assert run.code == 2, run.output
+    assert "by the job" in postgres.query("TABLE notes", "shop_main"), run.output
+    assert cluster().service("shop_db")["Mode"] == {"Replicated": {"Replicas": 0}}
+    assert "replaces" in (shop.folder / DEFINITION).read_text()
+    shop.git("checkout", "HEAD", "--", OVERRIDE)
+    shop.succeed(*MOVE)
+    shop.assert_intact(seconds=60)
+    assert "by the job" in shop.stored()
+    assert not services() & {"shop_db", "shop-maintenance"}
+
+
+def test_a_preview_has_its_own_database_until_its_teardown(shop, undo):
+    def databases():
+        return set(postgres.query("SELECT datname FROM pg_database").split())
+
+    undo(shop.git, "checkout", "HEAD", "--", SETTINGS)
+    with shop.editing(SETTINGS) as document:
+        document["stacks"].append({"name": "pr-1", "from": "shop", "domain": "pr-1.test"})
+    shop.succeed("deploy", "--stack", "pr-1")
+    assert postgres.query("SELECT count(*) FROM notes", "pr-1_main") == "0"
+    lookup = "getent hosts shop_web postgres_member || :"
+    assert not postgres.inside(cluster().managers[0], "pr-1_web", lookup)
+    shop.succeed("teardown", "pr-1", "--volumes", "--yes")
+    assert {"shop_main", "pr-1_main"} & databases() == {"shop_main"}
+    shop.assert_intact()
 
 
 def test_the_moved_database_has_backups_and_their_key_is_in_git(shop, tmp_path):
