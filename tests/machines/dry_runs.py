@@ -48,7 +48,7 @@ def steady_facts(text, busy=()):
     """Return the lines of FACTS that no running service changes."""
     facts, patterns = set(), (*BUSY, *busy)
     databases = {found[1] for line in text.splitlines() if (found := DATABASE.match(line))}
-    for line in text.splitlines():
+    for line in filter(str.strip, text.splitlines()):
         words = line.split()
         if words[0] != "data":
             facts.add(line)

@@ -1,6 +1,14 @@
-"""A small apt repository, with a security update for an ordinary package and an engine's."""
+"""The nodes' engines, and a small apt repository with security updates."""
+
+from tests.machines.cluster import cluster
 
 ORDINARY, ENGINE, HELD = "patch-me", "docker-buildx-plugin", "hold-me"
+
+
+def engines():
+    """Return each node's version of Docker, such as 26.1, or "" for a node without it."""
+    asked = "command -v docker >/dev/null || exit 0; docker version -f '{{.Server.Version}}'"
+    return {node.name: node.run(asked)[:4] for node in cluster().nodes}
 
 
 def repository_script(folder):

@@ -1,7 +1,4 @@
-"""What the tests of the suite `diagnostics` share: a cluster whose nodes have a firewall and two
-networks, seen from outside and between nodes."""
-
-from __future__ import annotations
+"""The ports and firewalls of nodes, seen from outside and from other nodes."""
 
 import asyncio
 import ipaddress
@@ -12,13 +9,14 @@ import subprocess
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from functools import cache
 from typing import Any
 
-from tests.machines.cluster import PROJECT, Node, Run, cluster, open_ports
+from tests.machines.cluster import PROJECT, Node, cluster, open_ports
 
 PAGE, REGISTRY, DATA_PORT = 5000, 5443, 7777
-SSH = {"m1": {22}, "w1": {22, 2222}}
+SSH = {"m1": {22}, "w1": {22}, "w2": {22, 2222}, "w3": {22}}  # in the suite hosts
 
 
 @cache
@@ -58,14 +56,16 @@ def exposed(name: str, address: str = "") -> set[int]:
     return scan(address or node.address, ports)
 
 
-def guard(**more: Any) -> Run:
-    """site.yml as far as the engine and its host are concerned, with other inputs."""
-    return cluster().playbook("site.yml", "--tags", "docker_engine", "-e", json.dumps(more))
-
-
-def restore_firewall() -> None:
-    run = guard()
-    assert run.code == 0, run.output
+@contextmanager
+def provider_drops(packets):
+    """Meanwhile the lab's switch drops these packets, as a provider's firewall does."""
+    nft = ["ip", "netns", "exec", cluster().machines.netns, "nft"]
+    chain = f"chain between {{ type filter hook forward priority 0; {packets} drop; }}"
+    subprocess.run([*nft, f"table bridge provider {{ {chain}; }}"], check=True)
+    try:
+        yield
+    finally:
+        subprocess.run([*nft, "delete table bridge provider"], check=True)
 
 
 # Listens behind the host's firewall for packets with a mark, and says from whom they came.

@@ -1,1 +1,0 @@
-../../../inventory/group_vars/all/lab.yml

@@ -1,8 +1,0 @@
----
-managers:
-  hosts:
-    m1: {ansible_host: 198.18.32.11, zone: a}
-workers:
-  hosts:
-    w1: {ansible_host: 198.18.32.21, zone: a}
-    w2: {ansible_host: 198.18.32.22, zone: b}
