@@ -1,13 +1,10 @@
 """The stack in molecule/shared/stacks/kiosk, for suites whose tests need one that just runs."""
 
-import json
 import time
 
 from tests.machines.cluster import Run, cluster, extra, until
-from tests.machines.walls import variables
 
 STACK, WEB, STORE = "kiosk", "kiosk_web", "kiosk_store"
-HOST = "kiosk.local"
 SECRETS = ("kiosk.token", "registry_password", "secret_key")
 
 
@@ -19,11 +16,6 @@ def play(playbook: str, *more: str) -> Run:
 def new_tag() -> str:
     """A version that no earlier test has released."""
     return str(int(time.time()))
-
-
-def settings(**more: object) -> str:
-    """The extra variable for the inventory's settings with these beside them."""
-    return json.dumps({"kiosk_settings": variables("m1").get("kiosk_settings", {}) | more})
 
 
 def wait_until_whole(seconds: float = 180) -> None:
