@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any
 
 from ..module_utils.postgres import upgrade
+from ..plugin_utils.databases.postgres import versioned_env
 from ..plugin_utils.output import printing
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.release import further_run
@@ -31,9 +32,10 @@ class ActionModule(ControllerAction):
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         values = Context(self._loader, self._templar, task_vars).values
+        env = versioned_env(values.templar, values.get("postgres_env") or {})
         try:
             further_run.check_options()
-            plan = upgrade.plan(values.get("postgres_env") or {}, args["versions"], args["image"])
+            plan = upgrade.plan(env, args["versions"], args["image"])
         except ValueError as problem:
             return printing.refuse(self, str(problem))
         show = partial(printing.say, self._display, quoted=True)

@@ -23,7 +23,9 @@ from ..plugin_utils.backup.setup import FOR_POSTGRES, with_default_repository
 from ..plugin_utils.databases import drafts as database_drafts
 from ..plugin_utils.databases import files as database_files
 from ..plugin_utils.databases import target as database_target
+from ..plugin_utils.databases import version as database_version
 from ..plugin_utils.databases.files import Replacement
+from ..plugin_utils.databases.postgres import versioned_env
 from ..plugin_utils.output import printing
 from ..plugin_utils.preflight.container_data import ContainerData
 from ..plugin_utils.preflight.context import Context
@@ -141,12 +143,23 @@ class ActionModule(ControllerAction):
                 raise CopyError(NO_MEMBER)
             return []
         packages = Path(context.locate(POSTGRES)["folder"], "image/packages.txt")
-        env = context.values.get("postgres_env") or {}
+        env = {**self._env, **self._new_version}
         own = packages.read_text("utf-8") if packages.exists() else ""
         server = f"postgresql-{env['POSTGRES_VERSION']}" if "POSTGRES_VERSION" in env else ""
         return database_target.check_unbuilt(
             database, f"{own} {server} {env.get('PACKAGES') or ''}"
         )
+
+    @property
+    def _env(self) -> dict[str, Any]:
+        values = self._context.values
+        return versioned_env(values.templar, values.get("postgres_env") or {})
+
+    @property
+    def _new_version(self) -> Mapping[str, Any]:
+        """The version to write into the project. A listed or deployed stack may have older data."""
+        is_new = POSTGRES not in self._context.listed and POSTGRES not in self._stacks
+        return database_version.for_new_stack(self._env) if is_new else {}
 
     def _rehearse(self, files: Mapping[Path, str]) -> None:
         """Make the dry runs of `_release` with the planned files. Raises ValueError."""
@@ -256,7 +269,9 @@ class ActionModule(ControllerAction):
                 'first: "Set it up by hand" in docs/postgres.md.'
             )
         if POSTGRES not in context.listed:
-            files.update([stack_list.with_entry(inventory, POSTGRES)])
+            file, text = stack_list.with_entry(inventory, POSTGRES)
+            version = self._new_version
+            files[file] = database_version.with_variable(text, version) if version else text
         return files
 
     def _write(self, path: Path, text: str) -> None:

@@ -30,6 +30,7 @@ services:
       - pgcluster:/data
       - {type: tmpfs, target: /tmp}
       - {type: tmpfs, target: /dev/shm}
+      - {type: tmpfs, target: /var/lib/postgresql}  # version.yml has the reason
     stop_grace_period: 1m
     deploy:
       mode: replicated-job

@@ -87,6 +87,7 @@ STACKS = (
         subnet_slot=2,
         variables=(
             "postgres_default_repository",
+            "postgres_default_version",
             "postgres_is_upgrade",
             "postgres_parameters",
             "postgres_proxy_image",

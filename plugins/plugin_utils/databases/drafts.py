@@ -13,6 +13,7 @@ import yaml
 
 from ...module_utils.preflight.stacks import LIST
 from ..stackfile.selection import PLANNED
+from . import version
 
 
 @dataclass(frozen=True)
@@ -33,9 +34,9 @@ def write(
     draft, text = folder / definition.name, files.get(definition, "")
     for path, content in files.items():
         if path.parent != definition.parent:
-            # Only the list changes in its file, whose other variables must keep their precedence.
+            # The other variables in the list's file must keep their precedence.
             top = cast(yaml.MappingNode, yaml.compose(content))
-            listed = [pair for pair in top.value if pair[0].value == LIST]
+            listed = [pair for pair in top.value if pair[0].value in (LIST, version.VARIABLE)]
             top.value = listed or top.value
             group = "all" if listed else "managers"
             (overlay / f"group_vars/{group}.yml").write_text(yaml.serialize(top), "utf-8")

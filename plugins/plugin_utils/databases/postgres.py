@@ -17,6 +17,9 @@ from ..backup import rehearsal
 from ..backup.setup import FOR_POSTGRES, with_default_repository
 from ..stackfile import plain_stacks
 from ..stackfile.selection import listed_stacks
+from . import version
+
+_PROXY_VARIABLE = "postgres_proxy_image"
 
 
 def is_cluster(inputs: Mapping[str, Any]) -> bool:
@@ -25,17 +28,28 @@ def is_cluster(inputs: Mapping[str, Any]) -> bool:
 
 
 def completed_env(templar: Templar, stack: Mapping[str, str], env: Any) -> Any:
-    """Return a stack's NAME_env; that of postgres with the repository from add_backups.yml."""
+    """Return a stack's NAME_env; that of postgres with the defaults that commands have written."""
     default = templar.available_variables.get(FOR_POSTGRES)
     if not (stack["name"] == POSTGRES and is_cluster(stack) and isinstance(env, Mapping)):
         return env
     env = with_default_repository(env, templar.template(default)["env"]) if default else env
-    return rehearsal.applied(templar, POSTGRES, env)
+    return rehearsal.applied(templar, POSTGRES, versioned_env(templar, env))
+
+
+def versioned_env(templar: Templar, env: Mapping[str, Any]) -> dict[str, Any]:
+    """Return postgres_env with the version with which the project has created the stack."""
+    default = templar.template(templar.available_variables.get(version.VARIABLE) or {})
+    return version.with_default_version(env, default)
 
 
 def proxy_image(templar: Templar) -> str:
-    given = templar.available_variables.get("postgres_proxy_image")
+    given = templar.available_variables.get(_PROXY_VARIABLE)
     return str(templar.template(given) if given else PROXY_IMAGE)
+
+
+def is_default_proxy(templar: Templar, image: str | None) -> bool:
+    """Return whether the collection has chosen this image, and not the user."""
+    return image == PROXY_IMAGE and not templar.available_variables.get(_PROXY_VARIABLE)
 
 
 def check_databases(

@@ -252,9 +252,12 @@ def describe(
         remedy = f"Write it as a variable, for example image: shop/web:${{{tag_variable}}}."
         findings.append(error("tag", text, remedy))
     described = _completed(definition, derived)
+    defaults = default_images(folder, described, values.values())
+    if definition.databases and postgres.is_default_proxy(templar, described.images.get(PROXY)):
+        defaults.append(PROXY)
     described = replace(
         described,
-        default_images=default_images(folder, described, values.values()),
+        default_images=defaults,
         # A service that a profile leaves out takes its routes and links with it.
         routes=[one for one in described.routes if one["service"] not in plain.read.resting],
         links=[one for one in described.links if one["service"] not in plain.read.resting],

@@ -8,4 +8,6 @@ ARG PACKAGES=""
 ARG POSTGRES_VERSION=17
 RUN sh /srv/install.sh
 USER 999:999
+# The official image of PostgreSQL, as a base, has another signal.
+STOPSIGNAL SIGTERM
 ENTRYPOINT ["tini", "--", "pgcluster"]

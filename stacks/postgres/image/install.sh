@@ -19,7 +19,7 @@ if ! with_packages dpkg --status >/dev/null 2>&1; then
   echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/none.conf
   apt-get update
   if ! apt-cache show "postgresql-$version" >/dev/null 2>&1; then
-    echo "postgres_env.DEBIAN_IMAGE: it has no PostgreSQL $version. Name a Debian release that has it." >&2
+    echo "postgres_env.DEBIAN_IMAGE: it has no PostgreSQL $version. Name docker.io/library/postgres:$version-trixie." >&2
     exit 1
   fi
   with_packages env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends

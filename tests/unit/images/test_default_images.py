@@ -3,6 +3,8 @@
 from pathlib import Path
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs import (
     Asked,
@@ -11,8 +13,14 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.inputs 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.postgres_proxy import (
+    PROXY,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.default_images import (
     default_images,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.stack_inputs import (
+    describe,
 )
 
 STACKS = Path(__file__).resolve().parents[3] / "stacks"
@@ -71,3 +79,23 @@ def test_an_edited_image_of_the_users_stack_is_released():
 )
 def test_only_the_collections_own_choice_is_a_default(folder, given, names):
     assert default_images(str(folder), Definition(images={"redis": NEW}), given) == names
+
+
+@pytest.mark.parametrize(
+    ("variables", "own", "image"),
+    [
+        pytest.param({}, {}, None, id="the default"),
+        pytest.param({"postgres_proxy_image": "own:1"}, {}, "own:1", id="the inventory's"),
+        pytest.param({}, {"images": {PROXY: "own:1"}}, "own:1", id="the definition's"),
+    ],
+)
+def test_the_database_proxy_of_a_users_stack_keeps_a_default_image(tmp_path, variables, own, image):
+    (tmp_path / "stack.yml").write_text("services: {web: {image: 'web:1'}}")
+    templar = Templar(DataLoader(), {"stacks": ["shop", "postgres"], **variables})
+    stack = {"name": "shop", "folder": str(tmp_path), "file": str(tmp_path / "definition.yml")}
+    written = Definition.of({"databases": {"main": {"services": ["web"]}}, **own})
+    definition = describe(templar, stack, written, Asked(), {}).definition
+    running = {PROXY: f"haproxy:3.0{DIGEST}"}
+    inputs = resolved(definition, running)
+    assert inputs.known == ({} if image else running)
+    assert resolved(definition, running, pull=True).upstream[PROXY] == definition.images[PROXY]
