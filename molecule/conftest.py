@@ -18,7 +18,7 @@ from tests.machines.tiny import Tiny
 BEFORE = 120  # seconds of the journals before the failed step began
 RECOVERY = 120  # seconds in which a cluster must be healthy again after a test
 # The suites whose tests begin and end with a healthy cluster, unless marked `no_swarm`.
-CHECKED = ("cluster", "default", "release")
+CHECKED = ("cluster", "default", "hosts", "release")
 # Who left the cluster unhealthy; None while it is known to be healthy.
 CULPRIT = pytest.StashKey[str | None]()
 # The next run on the same lab may begin while the last one's networks are still being removed.
