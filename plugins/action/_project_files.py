@@ -128,8 +128,9 @@ class ActionModule(ControllerAction):
         existing, url = compose_project.existing_stack(folder), args["collection_url"]
         stack = project.stack_name(folder, args["stack"] or existing)
         has_pipeline = (folder / "ci/playbook").is_file()
-        if not given and example.is_wanted(folder, stack):
-            return compose_project.with_pipeline(example.plan(folder, stack), folder, stack, url)
+        if given.keys() <= {"public"} and example.is_wanted(folder, stack):
+            plan = example.plan(folder, stack, args["public"])
+            return compose_project.with_pipeline(plan, folder, stack, url)
         if existing and not given:
             plan = compose_project.existing(folder, existing)
         elif has_pipeline and not given:

@@ -30,7 +30,7 @@ def is_wanted(folder: Path, stack: str) -> bool:
     return not any((folder / name).exists() for name in (*NAMES, f"stacks/{stack}"))
 
 
-def plan(folder: Path, stack: str) -> Plan:
+def plan(folder: Path, stack: str, public: bool = False) -> Plan:
     """Plan the application and its project, without the pipeline. Raises OSError and ValueError."""
     example = project.example_files(stack)
     texts = {name: example[name].content().decode() for name in ("ansible.cfg", HOSTS, SETTINGS)}
@@ -44,7 +44,8 @@ def plan(folder: Path, stack: str) -> Plan:
             project.create(scratch / path, file)
         choice, domain = Choice([scratch / COMPOSE]), f"{stack}.example.com"
         layout = Layout(scratch, choice, domain, lambda _own: texts, SETTINGS, is_trusted=False)
-        planned = compose_project.around(scratch, stack, layout, Options(), lambda _question: "")
+        options = Options(public=public)
+        planned = compose_project.around(scratch, stack, layout, options, lambda _question: "")
     del planned.files[project.PASSWORD]  # a clone must get no new one
     files = application | project.password(folder) | planned.files
     definition = f"stacks/{stack}/{FILE}"
