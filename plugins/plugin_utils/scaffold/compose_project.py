@@ -424,7 +424,16 @@ def with_pipeline(plan: Plan, folder: Path, stack: str, url: str | None) -> Plan
             if not builds:  # a release rejects a tag that no image gets
                 text = re.sub(r' -e tag="[^"]*"', "", text)
             files[name] = File(text.encode, file.mode)
-    return replace(plan, files=files, ignored=[*plan.ignored, *IGNORED_WITH_PIPELINE])
+    written = [path for path in paths if path.is_file()]
+    # A runner installs the collection and keeps pip's cache in the checkout, which `COPY .` takes.
+    docker_ignored = {
+        file: list(dict.fromkeys([*plan.docker_ignored.get(file, ()), *lines]))
+        for file, lines in _docker_ignored(folder, written, *IGNORED_WITH_PIPELINE).items()
+    }
+    ignored = [*plan.ignored, *IGNORED_WITH_PIPELINE]
+    return replace(
+        plan, files=files, ignored=ignored, docker_ignored=plan.docker_ignored | docker_ignored
+    )
 
 
 def listed_files(definition: Path, text: str = "") -> list[Path]:

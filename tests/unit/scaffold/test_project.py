@@ -149,6 +149,16 @@ def test_only_a_folder_without_an_application_gets_the_example(tmp_path, present
     assert example.is_wanted(tmp_path, "shop") is expected
 
 
+@pytest.mark.extended
+@pytest.mark.parametrize("public", [False, True])
+def test_the_example_is_private_unless_it_is_asked_to_be_public(tmp_path, public):
+    given = {"dir": "shop", "public": public, "collection_url": "https://example.com/swarm.git"}
+    clone = {"ANSIBLE_COLLECTIONS_PATH": str(PROJECT / "collections")}
+    playbook(tmp_path, "init", "-e", json.dumps(given), **clone)
+    definition = yaml.safe_load((tmp_path / "shop/stacks/shop/definition.yml").read_text())
+    assert definition["stack_definition"].get("private", False) is not public
+
+
 def test_a_project_with_a_stack_file_gets_only_its_pipelines_files_back(tmp_path):
     for name in ("ci/playbook", "stacks/shop/docker-stack.yml"):
         project.create(tmp_path / name, project.File(b"stack=shop".strip))
@@ -215,3 +225,30 @@ def test_a_merge_request_is_linted_without_any_secret(tmp_path):
     rendered = yaml.safe_load((tmp_path / "rendered.yml").read_text())
     assert rendered["services"]["web"]["environment"]["VERSION"] == "placeholder" * 2
     run(tmp_path, "ci/lint", code=1, CI_PIPELINE_SOURCE="merge_request_event", VAULT_PASSWORD="x")
+
+
+def test_a_clone_is_linted_without_the_files_that_only_the_vault_has(tmp_path):
+    write_example(tmp_path, "shop", "https://example.com/swarm.git")
+    vault = tmp_path / "inventory/group_vars/all/00-env-shop.yml"
+    vault.write_text("$ANSIBLE_VAULT;1.1;AES256\n3132\n")
+    document = yaml.safe_load((tmp_path / "compose.yml").read_text())
+    web = document["services"]["web"]
+    web |= {"env_file": ["./.env", {"path": "app/web.env"}], "secrets": ["token"]}
+    web["environment"]["KEY"] = "${KEY:?}"
+    document["secrets"] = {"token": {"file": "secrets/token"}}
+    (tmp_path / "compose.yml").write_text(yaml.safe_dump(document))
+    clone = {"ANSIBLE_COLLECTIONS_PATH": str(PROJECT / "collections")}
+    run(tmp_path, "ci/lint", **clone)
+    vault.unlink()  # a release would lack them too
+    assert "[stack-files]" in run(tmp_path, "ci/lint", code=2, **clone)
+
+
+def test_what_a_runner_installs_in_the_checkout_stays_out_of_the_images(tmp_path):
+    (tmp_path / "compose.yml").write_text("services: {web: {build: ., ports: ['81:81']}}")
+    (tmp_path / "Dockerfile").write_text("FROM scratch")
+    options = compose_project.Options(host=["root@192.0.2.11"])
+    plan = compose_project.new(tmp_path, "blog", options, lambda _question: "")
+    before = plan.docker_ignored[tmp_path / ".dockerignore"]
+    plan = compose_project.with_pipeline(plan, tmp_path, "blog", None)
+    lines = plan.docker_ignored[tmp_path / ".dockerignore"]
+    assert sorted(lines) == sorted([*before, "/.cache/pip", "/collections/ansible_collections"])
