@@ -18,7 +18,7 @@ docker image prune:
   where:
     - plugins/module_utils/diagnostics/doctor_nodes.py
 docker builder prune:
-  test: "molecule/aging/tests/test_retention.py::test_disk_use_and_swarm_objects_stay_level"
+  test: "benchmarks/aging/retention.py::check_growth"
   where:
     - plugins/module_utils/diagnostics/doctor_nodes.py
 docker node update --label-add:

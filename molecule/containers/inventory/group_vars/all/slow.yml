@@ -1,1 +1,0 @@
-../../../../../inventory/lab/group_vars/all/slow.yml

@@ -1,0 +1,1 @@
+../../../../../../inventory/lab/group_vars/all/ssh.yml
