@@ -1,6 +1,8 @@
 ---
 # docker-stack.yml says what runs, and .env lists the values that an inventory can set with postgres_env.
 stack_definition:
+  # A tag is built only once, and the registry may still have an earlier major version from a rehearsal.
+  tag: "{{ '1.0' if stack_env.POSTGRES_VERSION | string == '17' else '1.0-pg' ~ stack_env.POSTGRES_VERSION }}"
   settings: {port: 0}
   strict_env: true
   files: "{{ ['docker-stack.yml'] + (['repository-path.yml'] if stack_env.REPOSITORY.startswith('/') else [])
