@@ -22,18 +22,21 @@ def _environment(version):
 
 
 @contextmanager
-def started(folder, *words):
-    """Yield the running command. At the end it gets Ctrl-C, unless it has ended."""
+def started(folder, *words, log=None):
+    """Yield the running command. At the end it gets Ctrl-C, unless it has ended.
+
+    Its output is appended to the file `log`, by default that of all commands.
+    """
     command = [sys.executable, "-m", "monsterstack", *words]
     with (
-        _log().open("a") as log,
+        (log or _log()).open("a") as output,
         subprocess.Popen(
             command,
             cwd=folder,
             env=_environment(PROJECT),
             stdin=subprocess.DEVNULL,  # a test's ssh would make a shared one non-blocking
-            stdout=log,
-            stderr=log,
+            stdout=output,
+            stderr=output,
             start_new_session=True,
         ) as process,
     ):

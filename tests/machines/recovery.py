@@ -7,88 +7,91 @@ import contextlib
 import http.client
 import json
 import os
-import re
-import shlex
 import shutil
-import signal
 import ssl
-import subprocess
-import sys
 import threading
 import time
+import uuid
 from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 
+import yaml
+
 from tests.machines import growth, s3
-from tests.machines.applications import first
 from tests.machines.cluster import PROJECT, SPECS, cluster, differences, read_specs, until
-from tests.machines.command import KEPT, monsterstack
+from tests.machines.command import KEPT, monsterstack, started
+from tests.machines.growth import VARIABLES
 
 HOME = Path(os.environ.get("RECOVERY_HOME", KEPT / "recovery"))
-CA, S3_CA = HOME / "edge_ca.pem", HOME / "s3.pem"
+S3_CA, BUCKET, OUTCOMES = HOME / "s3.pem", HOME / "bucket", HOME / "outcomes"
+LOGIN = {**s3.LOGIN, "AWS_CA_BUNDLE": str(S3_CA)}
 SUITE = PROJECT / "molecule/recovery"
-SETTINGS = """\
-volume_backup_include: [/srv/wiki]
+VOLUMES = "/var/lib/docker/volumes"
+SETTINGS = f"{VARIABLES}/lab/recovery.yml"
 # The tests start each job of the backups themselves.
-volume_backup_schedule: "*-02-29 02:30"
-postgres_env: {DEBIAN_IMAGE: "{{ lab_mirror }}/debian-patroni:17"}
+NO_TIMED_BACKUP = 'volume_backup_schedule: "*-02-29 02:30"\n'
+SHOP_SETTINGS = """\
+volume_backup_include: [/srv/wiki]
+postgres_env: {DEBIAN_IMAGE: "{{ lab_mirror }}/debian-patroni:17", MEMORY: 512M}
 postgres_proxy_image: "{{ lab_mirror }}/debian-haproxy:3.0"
 """
-DEFINITION = """\
-  databases:
-    main: {services: [web]}
-  schedule:
-    report: {when: "* * * * *"}
-  routes:"""
-ITEMS = {"shop_db", "shop_state", "shop_uploads", "all databases"}
+SCHEDULE = '  schedule:\n    report: {when: "* * * * *"}\n'
+# What a recovery of the shop restores.
+ITEMS = {"shop_state", "shop_uploads", "all databases"}
+# The scheduled job and the bundled PostgreSQL write to these volumes during a dry run.
+BUSY = ("shop.*_uploads", "postgres_.*")
 UNAVAILABLE = (AssertionError, OSError, http.client.HTTPException)
+
+
+def wait_for(test):
+    """Wait until a test of the other process has ended, and fail unless it has passed."""
+    until((OUTCOMES / test).exists, 1800, f"the end of {test}")
+    assert (OUTCOMES / test).read_text() == "passed", f"Not run, because {test} has failed."
 
 
 class OnServer(growth.Repository):
     """A working copy whose inventory has one server. `version` is the checkout that it runs."""
 
-    def __init__(self, server, name="", version=PROJECT):
-        super().__init__(HOME / (name or server.name) / self.stack)
+    ca: Path
+
+    def __init__(self, server, name="first", version=PROJECT, domain=None):
+        super().__init__(HOME / name / self.stack, domain)
         self._writes = HOME / f"{self.domain}.writes"
+        self.definition = f"stacks/{self.stack}/definition.yml"
         self.server, self.version = server, version
 
     def run(self, *words, env=()):
         run = monsterstack(self.folder, *words, version=self.version, env=env)
-        own = self.folder / "artifacts/recover/result.json"  # its further runs leave theirs too
-        return replace(run, result=json.loads(own.read_text())) if own.exists() else run
+        for playbook in ("recover", "rehearse"):  # their further runs leave results too
+            if (own := self.folder / f"artifacts/{playbook}/result.json").exists():
+                return replace(run, result=json.loads(own.read_text()))
+        return run
 
     def change_nothing(self, *words, code=0):
         """Run a command that must leave the services and their containers as they are."""
-        listing = "docker ps --filter name=_ --format '{{.Names}}' | grep -v -- -job-"
-        specs, tasks = read_specs(self.server.run(SPECS)), self.server.run(f"{listing} || true")
+        listing = "docker ps --filter name=_ --format '{{.Names}}' | grep -v -- -job- || true"
+        specs, tasks = read_specs(self.server.run(SPECS)), self.server.run(listing)
         run = self.run(*words)
         assert run.code == code, run.output
         assert not differences(specs, read_specs(self.server.run(SPECS))), run.output
-        assert self.server.run(f"{listing} || true") == tasks, run.output
+        assert self.server.run(listing) == tasks, run.output
         return run
 
     def interrupt(self, *words, when):
-        """Start a command, and press Ctrl-C once the server's shell command `when` prints text."""
-        variables = {k: text for k, text in os.environ.items() if not k.startswith("ANSIBLE_")}
-        variables["PYTHONPATH"] = f"{self.version}/cli:{self.version}/collections"
-        command, log = [sys.executable, "-m", "monsterstack", *words], self.folder.parent / "log"
-        with log.open("w") as file:
-            options = {"stdin": subprocess.DEVNULL, "stdout": file, "stderr": file}
-            run = subprocess.Popen(
-                command, cwd=self.folder, env=variables, process_group=0, **options
-            )
-        try:
-            until(lambda: time.sleep(2) or run.poll() is not None or self.server.run(when), 2400)
-            assert run.poll() is None, log.read_text()
-        finally:
-            if run.poll() is None:
-                os.killpg(run.pid, signal.SIGINT)
-            run.wait(60)
-        return log.read_text()
+        """Start a command, and press Ctrl-C once `when` is true of its output so far."""
+        log = self.folder.parent / f"{self.stack}-interrupted.log"
+        log.write_text("")
+        with started(self.folder, *words, log=log) as command:
+            until(lambda: command.poll() is not None or when(log.read_text()), 1200, "the moment")
+            assert command.poll() is None, log.read_text()
+        assert command.returncode != 0, log.read_text()
 
     def browser(self, node=None):
-        return self.client(self.domain, (node or self.server).address, CA)
+        return self.client(self.domain, (node or self.server).address, self.ca)
+
+    def page(self):
+        return self.browser().request("/").strip()
 
     def status(self):
         """Return the status of the site's root, whatever certificate the edge has yet."""
@@ -98,11 +101,18 @@ class OnServer(growth.Repository):
             connection.request("GET", "/", headers={"Host": self.domain})
             return connection.getresponse().status
 
-    def clone_for(self, server, name):
+    def inside(self, service, command):
+        """Return the output of a command that root runs in a service's container."""
+        container = f"$(docker ps -qf name={self.stack}_{service}[.])"
+        return self.server.run(f"docker exec -u 0 {container} {command}")
+
+    def clone_for(self, server, name, revision="HEAD"):
         """Return a new clone with the vault password, whose inventory has that server."""
         clone = type(self)(server, name)
         shutil.rmtree(clone.folder, ignore_errors=True)
         self.git("clone", ".", str(clone.folder))
+        clone.git("reset", "--hard", revision)
+        clone.git("remote", "remove", "origin")
         assert not {".env", "credentials"} & {path.name for path in clone.folder.iterdir()}
         shutil.copy(self.folder / ".vault-password", clone.folder)
         clone.edit("inventory/hosts.yml", self.server.address, server.address)
@@ -110,46 +120,99 @@ class OnServer(growth.Repository):
         return clone
 
 
-class Shop(OnServer, growth.Shop):
-    """The shop of the suite growth, with SQLite, uploads, a bundled database and a schedule."""
+class Application(OnServer):
+    """A site that stores each text in PostgreSQL, in SQLite and as a file."""
 
-    def set_up(self):
+    sources = SUITE / "shop"
+
+    def new_values(self):
+        secrets = {name: uuid.uuid4().hex for name in ("SECRET_KEY", "POSTGRES_PASSWORD")}
+        # This image has Python with psycopg2, and shares its layers with the database servers.
+        image = f"{growth.mirror()}/debian-patroni:17"
+        return {**secrets, "REGISTRY": growth.mirror(), "PYTHON_IMAGE": image}
+
+    def init(self):
+        """Make the repository, run `init`, and add the lab's key and mirror."""
         self.create()
-        self.init(self.server)
-        with (self.folder / ".dockerignore").open("a") as file:
-            file.write(".env\n")  # version 1.1.0 would copy it into the image
-        shutil.copytree(SUITE / "shop", self.folder, dirs_exist_ok=True)
-        definition = "stacks/shop/definition.yml"
-        self.edit(
-            definition, '"compose.server.yml"', '"../../compose.data.yml", "compose.server.yml"'
-        )
-        self.edit(definition, "  routes:", DEFINITION)
-        self.write(f"{growth.VARIABLES}/lab/recovery.yml", SETTINGS)
-        self.edit(f"{growth.VARIABLES}/cluster.yml", "[shop, edge]", "[shop, edge, postgres]")
-        label = '      node_labels: {postgres: "true"}\n'
-        self.edit("inventory/hosts.yml", "workers:", f"{label}workers:")
+        self.succeed("init", ".", "--host", f"ops@{self.server.address}", "--domain", self.domain)
+        shutil.copytree(cluster().inventory / "group_vars/all", self.folder / VARIABLES / "lab")
+        self.write(SETTINGS, NO_TIMED_BACKUP)
+
+    def apply_first(self):
+        """Run the first `apply`. The clients trust its CA to the end."""
+        self.succeed("apply")
+        shutil.copy(next(self.folder.glob("credentials/**/edge_ca.pem")), self.ca)
+        # The service db has no health check, so the release does not wait for its initdb.
+        until(self.store, 180, "the first write")
+
+    def send(self, text, node=None):
+        assert self.browser(node).post(f"/texts/{text}") == text
 
     def places(self):
-        """Return the texts in each of the four places."""
-        found = json.loads(self.browser().request("/orders/"))
-        found["orders"] = [row["text"] for row in found["orders"]]
+        """Return the texts in each of the three places."""
+        found = json.loads(self.browser().request("/texts"))
         return {place: set(texts) for place, texts in found.items()}
 
     def stored(self, _node=None):
         return set.intersection(*self.places().values())
 
     def assert_has(self, texts):
-        until(self.places, 180, "the shop's response")
+        until(self.places, 180, "the site's response")
         lost = {place: len(texts - there) for place, there in self.places().items()}
         assert texts
         assert not any(lost.values()), f"of {len(texts)} writes, these are lost: {lost}"
 
+    def note_backed_up(self, texts):
+        (HOME / f"{self.stack}.backed-up").write_text("\n".join(texts))
+
+    def backed_up(self):
+        return set((HOME / f"{self.stack}.backed-up").read_text().split())
+
+    def assert_started_after_the_restore(self):
+        """Assert that each container of the stack is younger than the data in its volumes."""
+        marks = [f"{VOLUMES}/{self.stack}_{name}/restored.json" for name in ("state", "uploads")]
+        times = [json.loads(self.server.run(f"cat {mark}"))["time"] for mark in marks]
+        listed = f"docker ps -aq --filter label=com.docker.stack.namespace={self.stack}"
+        created = self.server.run(f"docker inspect --format {{{{.Created}}}} $({listed})").split()
+        assert min(datetime.fromisoformat(text).timestamp() for text in created) > max(times)
+
+
+class Store(Application):
+    """A project of version 2.0, whose PostgreSQL is a service of its Compose file."""
+
+    stack, ca = "store", HOME / "store-ca.pem"
+
+
+class Shop(Application):
+    """A project of version 1.1, with staging, a scheduled job and the bundled PostgreSQL."""
+
+    stack, ca = "shop", HOME / "shop-ca.pem"
+
+    def init(self):
+        super().init()
+        self.write(SETTINGS, NO_TIMED_BACKUP + SHOP_SETTINGS)
+        override = '"compose.server.yml"'
+        self.edit(self.definition, override, f'"../../compose.report.yml", {override}')
+        self.edit(self.definition, "  routes:", f"{SCHEDULE}  routes:")
+
+    def clone_for(self, server, name, revision="HEAD"):
+        """The clone does not list staging, whose recovery would only take time."""
+        clone, file = super().clone_for(server, name, revision), f"{VARIABLES}/cluster.yml"
+        variables = yaml.safe_load((clone.folder / file).read_text())
+        variables["stacks"] = [stack for stack in variables["stacks"] if isinstance(stack, str)]
+        clone.write(file, yaml.safe_dump(variables))
+        return clone
+
+    def last_report(self):
+        """Return when the scheduled job last wrote into the uploads."""
+        return int(self.server.run(f"cat {VOLUMES}/shop_uploads/_data/report"))
+
 
 class Wiki(OnServer):
-    stack, sources = "wiki", SUITE / "wiki"
+    stack, sources, ca = "wiki", SUITE / "wiki", Shop.ca
 
     def new_values(self):
-        return {"PYTHON_IMAGE": f"{growth.mirror()}/debian-python:3.13"}
+        return {"PYTHON_IMAGE": f"{growth.mirror()}/debian-patroni:17"}
 
 
 @contextlib.contextmanager
@@ -173,48 +236,30 @@ def repeating(action, pause):
         client.join()
 
 
-def objects_in(bucket):
-    """Return the time of each object's last change, by its key."""
-    command = ["curl", "-fsS", "--noproxy", "*", "--cacert", S3_CA, "--user"]
-    command += [":".join(s3.LOGIN.values()), "--aws-sigv4", "aws:amz:us-east-1:s3"]
-    url = f"{bucket.removeprefix('s3:')}?list-type=2&max-keys=10000"
-    text = subprocess.check_output([*command, url], text=True)
-    assert "<IsTruncated>false" in text
-    entries = re.findall("<Contents>(.*?)</Contents>", text)
-    return {first("<Key>(.*?)<", one): first("<LastModified>(.*?)<", one) for one in entries}
+def prints(server, command):
+    """Return a condition for `interrupt`: the server's shell command prints something."""
+    return lambda _output: time.sleep(1) or server.run(command)
 
 
 def services_on(server):
     return set(server.run("docker service ls --format {{.Name}}").split())
 
 
-def sql(server, text):
-    psql = "psql -At -v ON_ERROR_STOP=1 -U shop"
-    return server.run(f"docker exec $(docker ps -qf name=shop_db) {psql} -c {shlex.quote(text)}")
+def snapshots_by(server):
+    """Return the snapshots that this server's cluster has made."""
+    listed = json.loads(server.run("swarm-backup snapshots"))
+    return [entry for entry in listed["snapshots"] if entry["cluster"] == listed["cluster"]]
 
 
-def last_report(server):
-    """Return when the scheduled job last wrote into the shop's uploads."""
-    return server.run("cat /var/lib/docker/volumes/shop_uploads/_data/report")
+def run_scheduled_backup(server):
+    unit = "swarm-backup@backup"
+    server.run(f"systemctl is-active {unit}.timer && systemctl start {unit}.service", 900)
 
 
 def restored(run):
     """Return the restored items of a recovery's result.json, by name."""
-    return {
-        one["name"]: one for one in run.result["recovery"]["data"] if one["state"] == "restored"
-    }
-
-
-def assert_started_after_the_restore(server):
-    """Assert that each container of the shop is younger than the data in all of its volumes."""
-    marks = server.run(
-        "for m in /var/lib/docker/volumes/shop_*/restored.json; do cat $m; echo; done"
-    )
-    times = [json.loads(line)["time"] for line in marks.splitlines()]
-    listed = "docker ps -aq --filter label=com.docker.stack.namespace=shop"
-    created = server.run(f"docker inspect --format {{{{.Created}}}} $({listed})").split()
-    assert len(times) == 3
-    assert min(datetime.fromisoformat(one).timestamp() for one in created) > max(times)
+    items = run.result["recovery"]["data"]
+    return {item["name"]: item for item in items if item["state"] == "restored"}
 
 
 def wipe(server):

@@ -1,24 +1,27 @@
 """Released versions of the collection, from this checkout's history."""
 
+import re
+import shutil
 import subprocess
+import sys
 
-import pytest
+from tests.machines.cluster import PROJECT
 
-from tests.machines.cluster import PROJECT, cluster, environment, run_here
+PINNED_CORE = re.compile(r"^ansible-core==.*\n(?: +--hash=.*\n)+", re.MULTILINE)
 
 
-def released(commit, folder):
-    """Unpacks that version. Returns a function that runs one of Ansible's programs with it."""
+def unpack(commit, folder):
+    """Write that commit's files into a new folder. A shallow clone lacks them."""
     git = ["git", "-c", "safe.directory=*", "-C", str(PROJECT)]
-    if subprocess.run([*git, "cat-file", "-e", f"{commit}^{{commit}}"], check=False).returncode:
-        pytest.skip(f"this checkout's history does not reach back to {commit}.")
-    packed = subprocess.run([*git, "archive", commit], capture_output=True, check=True).stdout
-    folder.mkdir()
+    packed = subprocess.run([*git, "archive", commit], stdout=subprocess.PIPE, check=True).stdout
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
     subprocess.run(["tar", "-x", "-C", str(folder)], input=packed, check=True)
 
-    def run(program, *words):
-        command = [program, "-i", str(cluster().inventory), *words]
-        done = run_here(command, folder, environment(folder), timeout=1200)
-        assert done.returncode == 0, done.stdout
 
-    return run
+def install_its_ansible(folder):
+    """Put the ansible-core of an unpacked version's lock file on the path of its command."""
+    lock = folder / "ansible-core.txt"
+    lock.write_text("".join(PINNED_CORE.findall((folder / "requirements.txt").read_text())))
+    pip = [sys.executable, "-m", "pip", "install", "--quiet", "--no-deps", "--require-hashes"]
+    subprocess.run([*pip, "--no-compile", "--target", folder / "cli", "-r", lock], check=True)

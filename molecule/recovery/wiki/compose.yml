@@ -3,9 +3,10 @@
 services:
   web:
     image: ${PYTHON_IMAGE}
-    command: [python, -m, http.server, --directory, /pages, "8000"]
+    command: [python3, -m, http.server, --directory, /pages, "8000"]
     ports: ["8000:8000"]
-    volumes: ["/srv/wiki:/pages", "shop_uploads:/shop:ro"]
+    volumes: ["/srv/wiki:/pages", "drafts:/drafts", "shop_uploads:/shop:ro"]
 
 volumes:
+  drafts:
   shop_uploads: {external: true}

@@ -1,20 +1,20 @@
 ---
-# The web service needs no build, and shares its image's layer with both database servers.
 services:
   web:
-    image: ${REGISTRY}/debian-patroni:17
-    command: [python3, /app/server.py]
+    build:
+      context: .
+      args:
+        PYTHON_IMAGE: ${PYTHON_IMAGE:-python:3.15-slim}
     init: true
     environment:
+      SECRET_KEY: ${SECRET_KEY}
       DATABASE_URL: postgres://shop:${POSTGRES_PASSWORD}@db:5432/shop
     ports: ["8000:8000"]
-    volumes:
-      - ./server.py:/app/server.py:ro
-      - uploads:/uploads
+    volumes: ["uploads:/uploads", "state:/state", "exports:/exports"]  # exports stays empty
     restart: unless-stopped
 
   db:
-    image: ${REGISTRY}/library/postgres:17
+    image: ${REGISTRY:-docker.io}/library/postgres:17
     environment:
       POSTGRES_DB: shop
       POSTGRES_USER: shop
@@ -24,4 +24,6 @@ services:
 
 volumes:
   db:
+  exports:
+  state:
   uploads:
