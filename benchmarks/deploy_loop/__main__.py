@@ -13,9 +13,9 @@ Only on request:
 Each release alternates with stand_in.yml, a bare playbook that is as fast as Kamal. That one
 releases an edit of one service in every row.
 
-Needs `molecule create -s daily` and an idle controller. A later run reuses the set-up. Prints each
-result at once, appends it to artifacts/deploy-loop.jsonl, and ends with a Markdown table of
-medians. The releases' output goes to artifacts/deploy-loop.log.
+Needs `bin/lab -i benchmarks/deploy_loop/inventory up --kernel fast` and an idle controller. A later
+run reuses the set-up. Prints each result at once, appends it to artifacts/deploy-loop.jsonl, and
+ends with a Markdown table of medians. The releases' output goes to artifacts/deploy-loop.log.
 """
 
 import argparse
@@ -31,11 +31,10 @@ from pathlib import Path
 from statistics import median
 from typing import Any
 
-from benchmarks.deploy_loop import releases, timeline
+from benchmarks.deploy_loop import project, releases, timeline
 from benchmarks.deploy_loop.client import Client
 from benchmarks.deploy_loop.releases import Ours, Release, StandIn
 from benchmarks.scale import peak_memory
-from tests.machines import daily
 from tests.machines.cluster import ARTIFACTS, PROJECT, Node
 
 ROWS = ("edit", "rollback", "variable", "no-op", "memory", "slow-link", "upload", "migration")
@@ -204,7 +203,7 @@ def parse_options() -> argparse.Namespace:
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
-    parser.add_argument("inventory", nargs="?", default=str(PROJECT / "molecule/daily/inventory"))
+    parser.add_argument("inventory", nargs="?", default=str(project.INVENTORY))
     parser.add_argument("--rows", nargs="+", choices=ROWS, default=USUAL_ROWS)
     parser.add_argument("--applications", nargs="+", choices=APPLICATIONS, default=APPLICATIONS)
     parser.add_argument("--ways", nargs="+", choices=WAYS, default=WAYS)
@@ -220,7 +219,7 @@ def main() -> None:
     os.environ["CLUSTER_INVENTORY"] = options.inventory
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # an installed command has its bytecode
     ARTIFACTS.mkdir(parents=True, exist_ok=True)
-    site = daily.Site()
+    site = project.Project()
     releases.set_up(site, options.apply)
     benchmark = Benchmark(options, site)
     try:

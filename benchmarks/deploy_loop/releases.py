@@ -11,11 +11,11 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from http.client import HTTPException
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import yaml
 
-from tests.machines import daily
+from benchmarks.deploy_loop import project
 from tests.machines.cluster import ARTIFACTS, PROJECT, cluster, run_here, until
 
 HERE = Path(__file__).resolve().parent
@@ -70,26 +70,26 @@ def write_application(folder: Path, application: str) -> None:
         shutil.copy(HERE / "tiny" / name, folder)
 
 
-def set_up(site: Any, again: bool) -> None:  # the tests' helpers have no types
+def set_up(site: project.Project, again: bool) -> None:
     """Apply the project and the stand-in's stack, unless they respond already."""
-    if again or not (site.is_saved() and _responds(site, daily.DOMAIN)):
+    if again or not (site.is_saved() and _responds(site, project.DOMAIN)):
         print("Applying the project.", flush=True)
         site.create()
     site.restore()
     if _responds(site, TWIN_HOST):
         return
     print("Deploying the stand-in's stack.", flush=True)
-    site.edit(daily.DEFINITION, "stack ~ '.preview.' ~ domain", "stack ~ '.test'")
-    site.merge(daily.VARIABLES, {"stacks": [{"name": TWIN, "from": daily.STACK}, "edge"]})
-    site.merge(daily.COMPOSE, {"services": {"web": SHORT_WATCH}})
+    site.edit(project.DEFINITION, "stack ~ '.preview.' ~ domain", "stack ~ '.test'")
+    site.merge(project.VARIABLES, {"stacks": [{"name": TWIN, "from": project.STACK}, "edge"]})
+    site.merge(project.COMPOSE, {"services": {"web": SHORT_WATCH}})
     site.succeed("deploy", "--stack", TWIN)
     site.restore()
     until(lambda: _responds(site, TWIN_HOST), 60, TWIN_HOST)
 
 
-def _responds(site: Any, host: str) -> bool:
+def _responds(site: project.Project, host: str) -> bool:
     try:
-        return bool(site.get(name=host).status == 200)
+        return bool(site.page(host))
     except OSError, HTTPException:
         return False
 
@@ -97,10 +97,10 @@ def _responds(site: Any, host: str) -> bool:
 class StandIn:
     """Releases edits of `application` into its own stack, behind the same edge."""
 
-    def __init__(self, site: Any, application: str) -> None:
+    def __init__(self, site: project.Project, application: str) -> None:
         self._node, self._sources = site.node, site.folder.with_name(TWIN)
         shutil.rmtree(self._sources, ignore_errors=True)
-        shutil.copytree(daily.SOURCES, self._sources)
+        shutil.copytree(project.SOURCES, self._sources)
         write_application(self._sources, application)
         running = cluster().service(TWIN_SERVICE)["TaskTemplate"]["ContainerSpec"]["Image"]
         self._repository = f"{running.partition('/')[0]}/{TWIN}"
@@ -133,26 +133,26 @@ class Recorded(NamedTuple):
 
 
 class Ours:
-    """Releases the daily suite's project with `checkout`. A `way` is command or playbook."""
+    """Releases the project with `checkout`. A `way` is command or playbook."""
 
-    def __init__(self, site: Any, application: str, checkout: Path) -> None:
+    def __init__(self, site: project.Project, application: str, checkout: Path) -> None:
         self._site, self._checkout = site, checkout
         self._history: list[Recorded] = []
         site.restore()
         write_application(site.folder, application)
         web = {"environment": {"NOTE": "${NOTE}"}, **SHORT_WATCH}
-        site.merge(daily.COMPOSE, {"services": {"web": web}})
+        site.merge(project.COMPOSE, {"services": {"web": web}})
         site.succeed("env", "set", "NOTE=none")
 
     def add_migration(self) -> None:
         """Add two workers and an empty job, all from the web service's build."""
-        web = yaml.safe_load((self._site.folder / daily.COMPOSE).read_text())["services"]["web"]
+        web = yaml.safe_load((self._site.folder / project.COMPOSE).read_text())["services"]["web"]
         shared = {key: web[key] for key in ("build", "environment")}
         waits = {"depends_on": {"migrate": {"condition": "service_completed_successfully"}}}
         worker = {"command": "sleep infinity", "init": True, "restart": "unless-stopped"}
         services = dict.fromkeys(WORKERS, shared | waits | worker | SHORT_WATCH)
         services["migrate"] = shared | {"command": "python3 -c pass", "restart": "no"}
-        self._site.merge(daily.COMPOSE, {"services": {**services, "web": waits}})
+        self._site.merge(project.COMPOSE, {"services": {**services, "web": waits}})
 
     def edit(self, way: str) -> Release:
         self._site.write("page.txt", text := new_text())
@@ -187,7 +187,9 @@ class Ours:
             variables = {"PYTHONPATH": f"{self._checkout}/cli:{collections}"}
         else:
             command, variables = [PLAYBOOK, *words], {"ANSIBLE_COLLECTIONS_PATH": collections}
-        return Release(command, self._site.folder, variables, daily.DOMAIN, wanted, self._remember)
+        return Release(
+            command, self._site.folder, variables, project.DOMAIN, wanted, self._remember
+        )
 
     def _remember(self) -> None:
         newest = max(self._site.folder.glob("artifacts/*/result.json"), key=os.path.getmtime)

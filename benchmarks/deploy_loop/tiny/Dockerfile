@@ -1,4 +1,4 @@
-ARG PYTHON_IMAGE=python:3.13-slim
+ARG PYTHON_IMAGE=python:3.15-slim
 FROM ${PYTHON_IMAGE}
 WORKDIR /app
 COPY app.py page.txt ./

@@ -1,104 +1,85 @@
-"""A project that `monsterstack init .` makes of molecule/daily/application, and its user's acts."""
+"""The project that `monsterstack init .` makes of the Django application beside this file."""
+
+# The tests' helpers have no types.
+# mypy: allow-untyped-calls
 
 import shutil
-from dataclasses import dataclass
-from http.client import HTTPMessage
+from pathlib import Path
+from typing import Any
 
 import yaml
 
 from tests.machines.applications import Browser
-from tests.machines.cluster import PROJECT, cluster, differences, until
+from tests.machines.cluster import Run, cluster, until
 from tests.machines.command import KEPT, monsterstack
 
-SOURCES = PROJECT / "molecule/daily/application"
+HERE = Path(__file__).resolve().parent
+SOURCES, INVENTORY = HERE / "application", HERE / "inventory"
 STACK, DOMAIN = "shop", "shop.test"
 SECRET_KEY = "the-secret-key-of-the-tests"
 COMPOSE, DEFINITION = "compose.yml", f"stacks/{STACK}/definition.yml"
 VARIABLES = "inventory/group_vars/all/cluster.yml"
 
 
-@dataclass(frozen=True)
-class Response:
-    status: int
-    text: str
-    headers: HTTPMessage
-
-
-class Site:
+class Project:
     """The project's folder stays after a run, so that commands can be typed in it."""
 
     def __init__(self) -> None:
-        self.version = PROJECT  # the checkout whose command runs
         self.node = cluster().managers[0]
         home = KEPT / f"{cluster().machines.name}-{self.node.name}"
         self.folder, self._saved = home / STACK, home / "saved"
-        self._specs = {}
 
-    def run(self, *words):
-        return monsterstack(self.folder, *words, version=self.version)
-
-    def succeed(self, *words):
-        run = self.run(*words)
+    def succeed(self, *words: str) -> Run:
+        run: Run = monsterstack(self.folder, *words)
         assert run.code == 0, run.output
         return run
 
-    def write(self, name, text):
+    def write(self, name: str, text: str) -> None:
         """Write a file of the project, with the text's own line endings."""
         file = self.folder / name
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_bytes(text.encode())
 
-    def edit(self, name, old, new):
+    def edit(self, name: str, old: str, new: str) -> None:
         text = (self.folder / name).read_text()
         assert old in text, f"{name} does not contain {old!r}"
         self.write(name, text.replace(old, new))
 
-    def merge(self, name, changes):
+    def merge(self, name: str, changes: dict[str, Any]) -> None:
         """Merge mappings into a YAML file: `merge(COMPOSE, {"services": {"web": {...}}})`."""
         document = _merged(yaml.safe_load((self.folder / name).read_text()), changes)
         self.write(name, yaml.safe_dump(document, sort_keys=False))
 
-    def is_saved(self):
+    def is_saved(self) -> bool:
         """Return whether an earlier run has made the project."""
         return self._saved.exists()
 
-    def restore(self):
+    def restore(self) -> None:
         """Return all files to their state after the first `apply`. The cluster stays as it is."""
         _copy(self._saved, self.folder)
 
-    def connect(self, name=DOMAIN, ca=None):
-        browser = Browser(name, self.node.address, ca or cluster().credentials / "edge_ca.pem")
-        return browser._connect(name, 60)
+    def _browser(self, name: str) -> Browser:
+        return Browser(name, self.node.address, cluster().credentials / "edge_ca.pem")
 
-    def get(self, path="/", name=DOMAIN, ca=None, headers=()):
-        """Request a name through the edge, without following redirects.
+    def connect(self, name: str) -> Any:
+        return self._browser(name)._connect(name, 60)
 
-        Raises ssl.SSLCertVerificationError unless `ca`, by default the edge's, signed that name.
-        """
-        connection = self.connect(name, ca)
-        try:
-            connection.request("GET", path, headers=dict(headers))
-            response = connection.getresponse()
-            return Response(response.status, response.read().decode(), response.headers)
-        finally:
-            connection.close()
+    def page(self, name: str = DOMAIN) -> str:
+        """Return the text of page.txt, as the site serves it. Raises OSError if it does not."""
+        return str(self._browser(name).request("/")).strip()
 
-    def page(self, name=DOMAIN):
-        """Return the text of page.txt, as the site serves it."""
-        response = self.get(name=name)
-        assert response.status == 200, response
-        return response.text.strip()
-
-    def tasks(self):
+    def tasks(self) -> set[str]:
         return cluster().stack_tasks(STACK)
 
-    def create(self):
+    def create(self) -> None:
         """Make the project and apply it."""
         self.init()
-        self._release("apply")
+        self.succeed("apply")
+        self.succeed("deploy")  # `apply` keeps the running tag, and so an earlier run's sources
+        until(lambda: self.page() == "edition-1", 60, DOMAIN)
         _copy(self.folder, self._saved)
 
-    def init(self):
+    def init(self) -> None:
         """Make the project with `init`.
 
         The credentials are the inventory's, so a cluster of an earlier run is not installed again.
@@ -117,22 +98,8 @@ class Site:
         self.merge(VARIABLES, {"credentials_dir": str(cluster().credentials)})
         _copy(self.folder, self._saved)
 
-    def reset(self):
-        """Restore the files, and release them if an earlier test left other services running."""
-        self.restore()
-        if changed := differences(self._specs, cluster().specs()):
-            is_own = all(key.startswith(f"service {STACK}_") for key in changed)
-            self._release("deploy" if is_own else "apply")
 
-    def _release(self, command):
-        self.succeed(command)
-        if command == "apply":  # which keeps the running tag, and so an earlier test's sources
-            self.succeed("deploy")
-        until(lambda: self.page() == "edition-1", 60, DOMAIN)
-        self._specs = cluster().specs()
-
-
-def _copy(source, target):
+def _copy(source: Path, target: Path) -> None:
     """Make the target a copy of the source. The target folder itself stays, for open shells."""
     for old in target.glob("*"):
         shutil.rmtree(old) if old.is_dir() and not old.is_symlink() else old.unlink()
@@ -140,7 +107,7 @@ def _copy(source, target):
     shutil.copytree(source, target, symlinks=True, ignore=skipped, dirs_exist_ok=True)
 
 
-def _merged(old, new):
+def _merged(old: Any, new: Any) -> Any:
     if not (isinstance(old, dict) and isinstance(new, dict)):
         return new
     return old | {key: _merged(old.get(key), value) for key, value in new.items()}

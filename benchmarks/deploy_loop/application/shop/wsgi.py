@@ -1,5 +1,8 @@
 """The application that gunicorn serves."""
 
+# Only the image has Django.
+# mypy: ignore-errors
+
 import os
 
 from django.core.wsgi import get_wsgi_application

@@ -4,7 +4,7 @@ services:
     build:
       context: .
       args:
-        PYTHON_IMAGE: ${PYTHON_IMAGE:-python:3.13-slim}
+        PYTHON_IMAGE: ${PYTHON_IMAGE:-python:3.15-slim}
     ports:
       - "8000:8000"
     environment:
