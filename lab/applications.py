@@ -83,33 +83,13 @@ _MARIADB = Container(
     volume="/var/lib/mysql",
     port=3306,
 )
-# It has no SSH server.
-_GITEA = Container(
-    name="gitea/gitea",
-    tag="1.25",
-    title="conda-forge's Gitea 1.25",
-    packages="git,bash,busybox-static",
-    conda="gitea==1.25.5",
-    bare=True,
-    hooks=(
-        *minimal_system("git", 1000, "/data/git"),
-        'cd "$1" && rm bin lib lib64 sbin',  # bash brings these links, which the last hook makes
-    ),
-    environment=("USER=git", "GITEA_CUSTOM=/data/gitea"),
-    entrypoint=_entrypoint("gitea"),
-    command=("gitea", "web"),
-    volume="/data",
-    port=3000,
-)
 
 
 def under_upstream_names(postgres: Container) -> tuple[Container, ...]:
-    """Return the images of the suite compose. Its PostgreSQL shares the layer of `postgres`."""
+    """Return the images of the sample Compose files. PostgreSQL shares the layer of `postgres`."""
     return (
         _WORDPRESS,
         _MARIADB,
-        _GITEA,
-        replace(MINIFLUX, name="miniflux/miniflux"),
         replace(
             postgres,
             name="library/postgres",

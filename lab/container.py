@@ -25,7 +25,6 @@ class Container:
     port: int = 0
     suite: str = SUITE
     stop_signal: str = ""
-    conda: str = ""  # NAME==VERSION of a package from conda-forge, whose program NAME is added
 
     @property
     def reference(self) -> str:
@@ -43,19 +42,10 @@ class Container:
             f"--include={self.packages}",
             *(f"--dpkgopt={option}" for option in LEAN),
             *(f"--{hook}-hook={one}" for one in self.hooks),
-            *([f"--{hook}-hook={self._conda_hook()}"] if self.conda else []),
             f'--{hook}-hook=rm -rf "$1"/var/lib/apt/lists/* "$1"/var/cache/* "$1"/var/log/*',
             *([f'--{hook}-hook=cd "$1" && rm -rf {spare} && {links}'] if self.bare else []),
             self.suite,
         ]
-
-    def _conda_hook(self) -> str:
-        # The builder sets PROJECT_DIR, so that all checkouts share the cached layer.
-        name = self.conda.partition("=")[0]
-        return (
-            f'env -u TMPDIR bash -ec \'. "$PROJECT_DIR/bin/lib.sh"; ensure_conda {self.conda}; '
-            f'install -D "${{PATH##*:}}/{name}" "$0/usr/local/bin/{name}"\' "$1"'
-        )
 
     def settings(self) -> dict[str, object]:
         """The `config` object of the image (OCI image specification, config.md)."""

@@ -1,7 +1,7 @@
-"""Clients that log in to WordPress, Miniflux and Gitea with their forms, as a browser does.
+"""A client for a site behind the edge, and one that logs in to WordPress as a browser does.
 
-`store` keeps a text in the application. `read` logs in anew, and returns the edition that the
-application's settings name, and the stored texts.
+`store` keeps a text in WordPress. `read` logs in anew, and returns the edition that its
+settings name, and the stored texts.
 """
 
 import html
@@ -99,60 +99,3 @@ class WordPress(Browser):
         listing = f"{self.MEDIA}&context=edit&per_page=100"
         files = json.loads(self.request(listing, headers=self._log_in()))
         return self.headers["X-Edition"], {self.request(file["source_url"]) for file in files}
-
-
-class Miniflux(Browser):
-    """It keeps no files, so the text becomes a category in PostgreSQL."""
-
-    READY = "/healthcheck"
-
-    def set_up(self):
-        """The Compose file creates the user."""
-
-    def _submit(self, page, action, **fields):
-        self.post(action, csrf=first(r'name="csrf" value="(.*?)"', self.request(page)), **fields)
-
-    def _log_in(self):
-        self._submit("/", "/login", username=USER, password=PASSWORD)
-
-    def store(self, text):
-        self._log_in()
-        self._submit("/category/create", "/category/save", title=text)
-
-    def read(self):
-        self._log_in()
-        titles = re.findall(r'/category/\d+/entries">\s*([\w-]+)', self.request("/categories"))
-        return first(r"(edition-\d+)", self.request("/about")), set(titles) - {"All"}
-
-
-class Gitea(Browser):
-    """The file is committed to a private repository. The user is in SQLite."""
-
-    READY = "/api/healthz"
-    REPOSITORY = f"/{USER}/notes"
-
-    def _token(self):
-        return first(r"csrfToken: '(.*?)'", self.request("/user/settings"))
-
-    def set_up(self):
-        account = {"user_name": USER, "password": PASSWORD, "retype": PASSWORD}
-        self.post("/user/sign_up", email="owner@example.com", **account)
-        options = {"private": "on", "auto_init": "on", "readme": "Default"}
-        self.post("/repo/create", _csrf=self._token(), uid=1, repo_name="notes", **options)
-
-    def _log_in(self):
-        self.post("/user/login", user_name=USER, password=PASSWORD)
-
-    def store(self, text):
-        self._log_in()
-        token = self._token()
-        file = self.upload(f"{self.REPOSITORY}/upload-file", text, {"X-Csrf-Token": token})
-        commit = f"{self.REPOSITORY}/_upload/main/"
-        self.post(commit, _csrf=token, files=file["uuid"], commit_choice="direct")
-
-    def read(self):
-        self._log_in()
-        page = self.request(self.REPOSITORY)
-        names = set(re.findall(r"/src/branch/main/(\w+\.txt)", page))
-        texts = {self.request(f"{self.REPOSITORY}/raw/branch/main/{name}") for name in names}
-        return first(r"(edition-\d+)", page), texts

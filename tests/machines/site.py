@@ -16,6 +16,7 @@ The projects stay in KEPT, and artifacts/LAB-commands.log has each command's out
 import json
 import re
 import shutil
+import time
 import urllib.error
 import uuid
 
@@ -23,12 +24,14 @@ import yaml
 
 from tests.machines import growth
 from tests.machines.applications import first
-from tests.machines.cluster import PROJECT, cluster, until
+from tests.machines.cluster import PROJECT, cluster
 from tests.machines.command import KEPT, monsterstack
 from tests.machines.terminal import in_terminal
 
 EXAMPLE = PROJECT / "examples/project"
 SETTINGS = f"{growth.VARIABLES}/cluster.yml"
+START_SECONDS = 5
+UPLOADS = {f"{number}.txt": f"upload {number}" for number in range(30)}
 
 
 def python_image():
@@ -55,7 +58,7 @@ class Site(growth.Repository):
     page_file, page_path = "page.txt", "/"
 
     def __init__(self, folder, domain=None):
-        """`folder` is the stack's name. A clone has a path instead, and its original's domain."""
+        """`folder` is a name in KEPT, or a path. The stack's name is the domain's first label."""
         self.node = cluster().managers[0]
         folder = KEPT / cluster().machines.name / self.node.name / folder
         self.stack = domain.partition(".")[0] if domain else folder.name
@@ -119,6 +122,11 @@ class Site(growth.Repository):
         """Run the doctor, and return its findings."""
         self.run("doctor")
         return json.loads((self.folder / "artifacts/doctor.json").read_text())["findings"]
+
+    def reports(self):
+        """Return the text of each file that the commands have left in artifacts/."""
+        files = (path for path in (self.folder / "artifacts").rglob("*") if path.is_file())
+        return {str(path): path.read_text(errors="replace") for path in files}
 
     def read(self, name):
         return (self.folder / name).read_text()
@@ -218,12 +226,14 @@ class Site(growth.Repository):
         return self.node.run(f"docker exec {container} {command}").strip()
 
     def remove(self):
-        """Remove the stack and its volumes."""
-        mine = f"--quiet --filter name=^{self.stack}_"
-        self.node.run(f"docker stack rm {self.stack} 2>&1 || true")
-        left = f"docker ps --all {mine}; docker network ls {mine}"
-        until(lambda: not self.node.run(left).strip(), 90, "the removal")
-        self.node.run(f"docker volume ls {mine} | xargs --no-run-if-empty docker volume rm")
+        self.succeed("teardown", self.stack, "--volumes", "--yes")
+
+    def fill(self, folder, database):
+        """Store UPLOADS and a row. The files of a task's first seconds belong to its start."""
+        time.sleep(START_SECONDS)
+        for name, text in UPLOADS.items():
+            self.upload(f"{folder}/{name}", text)
+        self.insert(database, "a row")
 
 
 class PlainSite(Site):

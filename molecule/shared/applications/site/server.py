@@ -56,5 +56,7 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
 
+# A stopping task finishes its requests, and a new one takes all that have waited at the edge.
+ThreadingHTTPServer.daemon_threads, ThreadingHTTPServer.request_queue_size = False, 128
 signal.signal(signal.SIGTERM, lambda _number, _frame: sys.exit(0))
 ThreadingHTTPServer(("", 8000), Handler).serve_forever()

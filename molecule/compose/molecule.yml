@@ -1,4 +1,0 @@
----
-# Compose applications on one bare machine. The tests run `init` and `apply`, so nothing converges before.
-scenario:
-  test_sequence: [destroy, create, verify, destroy]

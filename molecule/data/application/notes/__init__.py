@@ -1,1 +1,0 @@
-"""Notes, each with a row and an uploaded file."""
