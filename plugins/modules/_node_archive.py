@@ -398,7 +398,7 @@ class Archiver:
         for path in fresh.iterdir():
             path.rename(target / path.name)
         os.chown(target, kept.st_uid, kept.st_gid)
-        target.chmod(kept.st_mode & 0o7777)
+        shutil.copystat(fresh, target)
         fresh.rmdir()
         return True
 

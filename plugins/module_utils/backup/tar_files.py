@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import hashlib
 import os
 import stat
@@ -14,6 +15,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO, Any
+from urllib.parse import unquote
 
 from ..engine.private_files import private
 
@@ -21,6 +23,10 @@ from ..engine.private_files import private
 COPIES, RETRY_SECONDS = 3, 60
 # A tar file with this comment has a dump in this folder. A volume's own files cannot pass for one.
 DUMP_COMMENT, DUMP_FOLDER = "monsterstack.swarm: has a dump", ".monsterstack-swarm-dump"
+# GNU tar's header for an extended attribute. POSIX ACLs are such attributes too.
+ATTRIBUTE = "SCHILY.xattr."
+# These attributes belong to a host or to a mount.
+LOCAL_ATTRIBUTES = ("security.selinux", "system.nfs4_")
 
 
 class ArchiveError(Exception):
@@ -69,13 +75,48 @@ class _PaddedReader:
         return self._file.read(size).ljust(size, b"\0")
 
 
+@contextlib.contextmanager
+def _optional_attributes() -> Iterator[None]:
+    """Ignore a file system without extended attributes, and an attribute that has vanished."""
+    try:
+        yield
+    except OSError as error:
+        if error.errno not in (errno.ENOTSUP, errno.ENODATA):
+            raise
+
+
+def _attribute_headers(path: Path) -> dict[str, str]:
+    """Return a file's extended attributes as tar headers."""
+    names, headers = [], {}
+    with _optional_attributes():
+        names = os.listxattr(path, follow_symlinks=False)
+    for name in names:
+        if not name.startswith(LOCAL_ATTRIBUTES):
+            key = ATTRIBUTE + name.replace("%", "%25").replace("=", "%3D")
+            with _optional_attributes():
+                value = os.getxattr(path, name, follow_symlinks=False)
+                headers[key] = value.decode("utf-8", "surrogateescape")
+    return headers
+
+
+def _set_attributes(path: Path, headers: Mapping[str, str]) -> None:
+    for key, text in headers.items():
+        if key.startswith(ATTRIBUTE):
+            name, value = unquote(key[len(ATTRIBUTE) :]), text.encode("utf-8", "surrogateescape")
+            with _optional_attributes():
+                os.setxattr(path, name, value, follow_symlinks=False)
+
+
 def _add_entry(tar: tarfile.TarFile, path: Path, name: str) -> None:
     """Add one file, folder or link to an archive. Raises FileNotFoundError."""
     info = tar.gettarinfo(path, name)
-    if info is not None and info.isreg():
+    if info is None:  # a socket
+        return
+    info.pax_headers = _attribute_headers(path)
+    if info.isreg():
         with path.open("rb") as file:
             tar.addfile(info, _PaddedReader(file))  # type: ignore[arg-type]
-    elif info is not None:  # None: a socket
+    else:
         tar.addfile(info)
 
 
@@ -136,11 +177,14 @@ def _fingerprint(folder: Path, substitutes: Substitutes) -> int:
 
 
 def unpack(source: Path, target: Path) -> bool:
-    """Unpack a tar file with its original owners and modes. Return whether it has a dump."""
+    """Unpack a tar file with its owners, modes and attributes. Return whether it has a dump."""
     with tarfile.open(source) as tar:
         # The archive's seal proved that it is our own.
         safe = {"filter": "fully_trusted"} if hasattr(tarfile, "data_filter") else {}
         tar.extractall(target, numeric_owner=True, **safe)  # type: ignore[arg-type]
+        # Afterwards, because a change of the owner drops a file's capabilities.
+        for member in tar:
+            _set_attributes(target / member.name, member.pax_headers)
         return tar.pax_headers.get("comment") == DUMP_COMMENT
 
 

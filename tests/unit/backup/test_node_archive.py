@@ -2,6 +2,7 @@
 
 import itertools
 import os
+import struct
 import tarfile
 from collections.abc import Sequence
 from pathlib import Path
@@ -126,6 +127,32 @@ def test_pack_and_unpack_preserve_files_modes_and_symlinks(tar: Path, tmp_path: 
     unpack(tar, target)
     assert look(target) == look(tmp_path / "source")
     assert size_of(target) == len("data") + len("#!/bin/sh\n")
+
+
+def test_a_restored_volume_has_its_extended_attributes_and_acls(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Without its ACL, a file would give its group the rights of the ACL's mask."""
+    source, target = tmp_path / "source", tmp_path / "_data"
+    source.mkdir()
+    target.mkdir()
+    (source / "café").write_text("private")
+    (source / "link").symlink_to("/nowhere")
+    # The owner, the user 1234, the group, the mask and the others.
+    entries = [(1, 6, -1), (2, 6, 1234), (4, 0, -1), (16, 6, -1), (32, 0, -1)]
+    acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries)
+    attributes = {
+        "café": {"user.a=b%3D": b"\xff\0\n", "user.empty": b"", "system.posix_acl_access": acl},
+        ".": {"system.posix_acl_default": acl},
+    }
+    for file, values in attributes.items():
+        for name, value in values.items():
+            os.setxattr(source / file, name, value)
+    monkeypatch.setenv("SUDO_UID", str(os.getuid()))
+    pack(source, tmp_path / "volume.tar")
+    assert node(target, {}).unpack_volume(ASIDE, tmp_path / "volume.tar")
+    for file, values in attributes.items():
+        assert {name: os.getxattr(target / file, name) for name in values} == values
 
 
 def test_a_file_that_shrinks_during_the_copy_is_padded_to_its_old_size(
