@@ -17,4 +17,9 @@
   community.docker.docker_swarm:
     state: absent
   delegate_to: "{{ swarm_plan.remove | map(attribute='name') | first | default(inventory_hostname) }}"
+  register: __swarm_left
+  # A demoted node refuses to leave until its own manager has stopped.
+  until: __swarm_left is succeeded
+  retries: 5
+  delay: 3
   when: __swarm_leaving | length > 0
