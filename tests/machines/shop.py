@@ -32,6 +32,7 @@ WEB, STORE = "shop_web", "shop_store"
 PORT, REPLICAS = 5100, 2
 PIN = "monsterstack.shop"
 DATA = "/var/lib/docker/volumes/shop_data/_data"
+REGISTRY_DATA = "/var/lib/docker/volumes/registry_data/_data"
 AUTOLOCK = "swarm/EncryptionConfig/AutoLockManagers"
 ZONE_A = "node.labels.zone == a"
 DETECTED = 15  # seconds after which the proxies send nothing to a dead node

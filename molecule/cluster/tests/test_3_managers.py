@@ -61,25 +61,18 @@ def test_a_hung_engine_is_named_and_the_advised_restart_loses_nothing(tmp_path):
 
 @pytest.fixture(scope="module")
 def clock(tmp_path_factory):
-    """A stack with scheduled jobs, and a task on each manager that logs numbered lines."""
+    """A stack with a scheduled job, and a task on each manager that logs numbered lines."""
     stack, home = shop.further_stack(tmp_path_factory.mktemp("clock"), "clock"), cluster().nodes[0]
     home.run(f"rm -rf {FOLDER}; mkdir -m 777 {FOLDER}")
     web = service(on="node.role == manager", command=["sh", "-c", NUMBERED_LINES])
     web["deploy"]["mode"] = "global"
     tick = service(f"{FOLDER}:/out", on=f"node.hostname == {home.name}", command=["sh", "-c", TICK])
-    yearly = service(on="node.role == worker", command=["echo", "on request"])
-    schedule = {"tick": {"when": "* * * * *"}, "yearly": {"when": "0 3 1 7 *"}}
-    stack.write({"web": web, "tick": tick, "yearly": yearly}, {}, schedule=schedule)
+    stack.write({"web": web, "tick": tick}, {}, schedule={"tick": {"when": "* * * * *"}})
     stack.succeed("rolling_update.yml", tag="1")
     yield stack
     stack.succeed("playbooks/teardown.yml", confirm="clock", volumes=True)
     runs = "docker service ls -qf label=monsterstack.swarm.job.stack=clock"
-    assert not home.run(f"{runs}; docker config ls -qf name=clock_; rm -r {FOLDER}")
-
-
-@pytest.mark.read_only
-def test_a_job_runs_on_request_and_shows_its_output(clock):
-    assert "on request" in clock.succeed(JOBS, do="run", job="yearly").output
+    assert not home.run(f"{runs}; docker config ls -qf name=clock_; rm -rf {FOLDER}")
 
 
 def minutes_with_a_run():

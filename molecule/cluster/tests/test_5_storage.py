@@ -22,9 +22,11 @@ from tests.machines.visitors import Visitors, spare_the_first_manager
 pytestmark = pytest.mark.machines
 
 MOVE, RELEASE = "playbooks/volume_move.yml", "rolling_update.yml"
+APPLY = ("site.yml", "--tags=stack")  # unlike a release, it looks for no newer image
 M1, W1 = "node.hostname == m1", "node.hostname == w1"
 VOLUMES = "/var/lib/docker/volumes"
 SHARED = {"data": {"shared": True}}
+OWN = "/srv/shared/kept/own"  # on the NFS server, for a volume with its own mount options
 
 
 def bound(folder):
@@ -40,16 +42,22 @@ def write(stack, changed=(), docker_volumes=(), **definition):
         "options": service("bound:/data", on=W1),
     }
     volumes = {"data": {}, "free": {}, "left": {}, "bound": bound("/srv/a")}
-    backup = [{"name": "data", "service": "web"}, {"name": "free", "service": "free"}]
-    stack.write(
-        services | dict(changed), volumes | dict(docker_volumes), backup=backup, **definition
-    )
+    services |= changed
+    saved = {"web": "data", "free": "free", "own": "own"}
+    backup = [{"name": saved[name], "service": name} for name in saved if name in services]
+    stack.write(services, volumes | dict(docker_volumes), backup=backup, **definition)
 
 
 def write_moved(stack, web=None, **definition):
-    """Write the stack as it is after the moves to the first manager."""
-    changed = {"web": web or service("data:/data", on=ZONE_A), "left": service("left:/data", on=M1)}
-    write(stack, changed, **definition)
+    """Write the stack as it is after the moves to the first manager, with the new service `own`."""
+    changed = {
+        "web": web or service("data:/data", on=ZONE_A),
+        "left": service("left:/data", on=M1),
+        "own": service("own:/data", on=M1),
+    }
+    server = cluster().managers[0].address
+    options = {"type": "nfs", "o": f"addr={server},vers=4.2", "device": f":{OWN}"}
+    write(stack, changed, {"own": {"driver_opts": options}}, **definition)
 
 
 def listing(stack):
@@ -131,7 +139,7 @@ def tasks_by_hand(by_hand):
 @pytest.fixture(scope="module")
 def adopted(by_hand, tasks_by_hand):  # noqa: ARG001  the tasks are noted first
     by_hand.succeed("playbooks/adopt.yml")
-    by_hand.succeed(RELEASE)
+    by_hand.succeed(*APPLY)
     return by_hand
 
 
@@ -221,9 +229,10 @@ def test_a_rollback_to_the_node_with_the_old_copy_is_rejected(adopted):
 def left_behind(adopted, moved):  # noqa: ARG001  the stack file follows the move
     """The task of `web` before a release in which `left` gives up its data on purpose."""
     task = shop.running("kept_web")
+    cluster().managers[0].run(f"mkdir -p {OWN}")
     write_moved(adopted)
     assert adopted.errors() == {("left", "data-left-behind")}
-    adopted.succeed(RELEASE, skip_checks="data-left-behind")
+    adopted.succeed(*APPLY, skip_checks="data-left-behind")
     return task
 
 
@@ -245,12 +254,12 @@ def on_nfs(adopted, left_behind):  # noqa: ARG001  this is the next stage
 def test_a_move_to_nfs_keeps_every_file_and_frees_the_service(on_nfs, moved):
     assert listing(on_nfs) == moved
     assert nodes_with_pin("kept_data") == []
-    assert on_nfs.succeed(RELEASE).changed == 0
+    assert on_nfs.succeed(*APPLY).changed == 0
 
 
-def test_a_shared_and_a_local_volume_come_back_from_an_archive_without_a_stop(on_nfs, tmp_path):
+def test_local_shared_and_nfs_volumes_are_archived_without_a_stop_and_come_back(on_nfs, tmp_path):
     def write_notes(text):
-        for name in ("web", "free"):
+        for name in ("web", "free", "own"):
             on_nfs.inside("sh", "-c", f"echo {text} >/data/note", name=name)
 
     write_notes("archived")
@@ -262,14 +271,18 @@ def test_a_shared_and_a_local_volume_come_back_from_an_archive_without_a_stop(on
     write_notes("later")
     on_nfs.inside("rm", "-r", "/data/deep", "/data/secret")
     others = shop.running("kept_options")
+    assert others
+    assert cluster().managers[0].run(f"cat {OWN}/note") == "later\n"
     on_nfs.succeed("playbooks/volume_restore.yml", archive=str(archive), backup_dir=folder)
     assert listing(on_nfs) == files
     assert on_nfs.inside("cat", "/data/note", name="free") == "archived\n"
-    for volume in ("kept_free", "kept_data-shared"):
+    assert cluster().managers[0].run(f"cat {OWN}/note") == "archived\n"
+    for volume in ("kept_free", "kept_data-shared", "kept_own"):
         aside = f"cat {VOLUMES}/{volume}.before.*/_data/note 2>/dev/null || :"
         assert "".join(node.run(aside) for node in cluster().nodes) == "later\n", volume
     assert shop.running("kept_options") == others
     assert not (archive.parent / ".restored").exists()
+    assert not [node for node in cluster().nodes if "restoring" in node.run("docker volume ls -q")]
 
 
 def test_a_dead_nfs_server_rejects_releases_and_does_not_hang_the_status(on_nfs, undo):
@@ -352,3 +365,9 @@ def test_pinned_services_wait_for_their_node_and_return_with_their_data(on_nfs, 
     until(lambda: on_nfs.node("free") == shop.worker(), 120, "the pinned task")
     assert on_nfs.inside("ls", "/data", name="free") == "note\n"
     assert "synced-39" in shop.worker().run("ls /mnt/shared/kept/data")
+
+
+def test_new_replicas_of_a_pinned_service_start_beside_its_data(on_nfs):
+    on_nfs.succeed("playbooks/scale.yml", service="free", replicas=3)
+    assert list(shop.running("kept_free").values()) == ["w1"] * 3
+    assert "kept_free" not in cluster().managers[0].run("docker volume ls -q").split()

@@ -59,6 +59,25 @@ def test_a_dry_run_of_the_role_reports_its_changes(tmp_path):
     assert re.findall(r"changed: .*item=(shop|blog)", done.output) == ["shop"]
 
 
+def test_a_node_without_a_repository_loses_its_timers_and_the_password(tmp_path):
+    """In a dry run, because the role's other paths are this computer's own."""
+    folder = tmp_path / "swarm-backup"
+    folder.mkdir()
+    (folder / "config.json").write_text('{"password": "x"}')
+    stage = Stage(tmp_path, {f"{OURS}._volume_backup": [({}, {})]})
+    plays = role("volume_backup", volume_backup_host_info={"files": {f"{folder}/config.json": ""}})
+    done = stage.play(plays, "--check", "-e", f"__volume_backup_folder={folder}")
+    assert done.code == 0, done.output
+    assert [call["args"]["command"] for call in done.of("_volume_backup")] == ["stop"]
+    assert f"changed: [m1] => (item={folder})" in done.output
+
+
+def test_systemd_finishes_a_killed_backup():
+    """tests/volume_backup/test_program.py shows that `finish` runs the `after` commands."""
+    unit = (PROJECT / "roles/volume_backup/templates/swarm-backup@.service.j2").read_text()
+    assert "ExecStopPost={{ __volume_backup_program }} finish" in unit.splitlines()
+
+
 @pytest.mark.extended
 def test_restore_drills_are_on_by_default_and_announced_on_existing_nodes(tmp_path):
     new = {"files": {}, "commands": {"restic": True}, "os": {"package_manager": "apt"}}

@@ -293,3 +293,16 @@ def test_a_locked_manager_is_unlocked_whichever_tags_are_selected(
     of_m1 = [call["module"].rpartition(".")[2] for call in done.calls if call["host"] == "m1"]
     assert of_m1[:3] == ["_host_info", "_swarm_unlock", "_host_info"]
     assert len(done.of("_cluster_plan")) == len(done.of("_stack_lock")) == 1, done.output
+
+
+def test_a_locked_manager_without_its_key_fails_the_run_and_names_the_file(tmp_path: Path) -> None:
+    locked = {**INFO, "swarm": {"control_available": False, "state": "locked"}}
+    answers: Answers = {
+        f"{OURS}._host_info": [({}, locked), ({}, INFO)],
+        f"{OURS}._swarm_unlock": [({}, {"state": "active", "gossip": True})],
+        f"{OURS}._work_plan": [({}, REASONS["the registry"])],
+    }
+    done = surveyed(tmp_path, answers)
+    assert done.code == 2, done.output
+    assert f"its key is not in {tmp_path}/credentials/swarm_unlock_key" in done.output
+    assert done.of("_swarm_unlock") == [], done.output
