@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import cached_property, partial
 from typing import Any
 
-from ..module_utils.engine import envelope
+from ..module_utils.engine import envelope, lock
 from ..module_utils.engine.client import EngineError
 from ..module_utils.engine.stack_deploy import Deployment
 from ..module_utils.lint import readings
@@ -35,6 +35,7 @@ from ..module_utils.release.stage_call import StageCall
 from ..module_utils.stackfile import objects
 from ..module_utils.stackfile.compose_values import ComposeError
 from ..module_utils.stackfile.private_ports import declaring_text
+from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.edge.secrets import with_host_names
 from ..plugin_utils.output import lint_report, printing, progress
 from ..plugin_utils.output.advice import as_typed
@@ -45,6 +46,7 @@ from ..plugin_utils.release import early_steps, import_question, plan_report
 from ..plugin_utils.release.inputs import RoleInputs
 from ..plugin_utils.release.planner import Planner, RejectedError
 from ..plugin_utils.release.remote_manager import RemoteManager
+from ..plugin_utils.release.run_locks import RunLocks
 from ..plugin_utils.release.stack_role import StackAction
 from ..plugin_utils.runtime import node_cache
 from ..plugin_utils.stackfile.documents import complete_stack
@@ -157,6 +159,9 @@ class ActionModule(StackAction):
         self, step: str, request: ReleaseRequest, text: str, earlier: Mapping[str, Any]
     ) -> dict[str, Any]:
         """Return the task's result. `earlier` is the result of the previous step."""
+        # A build or a hook may have taken long, and docker_stack knows of no lock.
+        if RunLocks(controller_pid()).lost():
+            return printing.refuse(self, lock.LOST)
         request = plain_request(request)
         try:
             if step in (OBJECTS, FILES):
