@@ -6,6 +6,7 @@ These tests are one sequence on new machines. They leave the cluster that the ot
 import base64
 import json
 import shutil
+from contextlib import contextmanager
 
 import pytest
 
@@ -45,6 +46,20 @@ def pages():
 
 def nodes_with_the_volume():
     return {node.name for node in cluster().nodes if "legacy_state" in node.run("docker volume ls")}
+
+
+@contextmanager
+def config_events():
+    """Yield a list, which then gets the names of the configs that the block has touched."""
+    manager, names = cluster().managers[0], []
+    began = manager.run("date +%s.%N").strip()
+    manager.run("echo x | docker config create witness - && docker config rm witness")
+    yield names
+    names += manager.run(
+        f"docker events --since {began} --until $(date +%s.%N) --filter type=config"
+        """ --format '{{index .Actor.Attributes "name"}}'"""
+    ).split()
+    assert "witness" in names, "the engine no longer has the events"
 
 
 def make_swarm():
@@ -113,8 +128,10 @@ def test_adopt_and_apply_restart_no_task_and_keep_the_engines_settings(legacy):
     first = cluster().playbook("site.yml", "-e", both)
     assert first.code == 0, first.output
     assert cluster().stack_tasks("bystander")
-    second = cluster().playbook("site.yml", "-e", both)
+    with config_events() as events:
+        second = cluster().playbook("site.yml", "-e", both)
     assert (second.code, second.changed) == (0, 0), second.output
+    assert not [name for name in events if "lock" in name], "a run without changes takes no lock"
     assert (running(), templates(), engine_settings()) == (tasks, specs, settings)
 
 
@@ -135,7 +152,7 @@ def test_a_teardown_needs_the_stacks_name_and_removes_data_only_on_request(legac
     assert all((tasks, homes, others))
     rejected = legacy.run(TEARDOWN)
     assert (rejected.code != 0, running()) == (True, tasks), rejected.output
-    assert "confirm" in rejected.errors
+    assert "To confirm" in rejected.errors
 
     legacy.succeed(TEARDOWN, confirm="legacy")
     listing = "for kind in service network secret config; do docker $kind ls {}; done"

@@ -1,7 +1,12 @@
-"""A plain stack file with a build, files beside it and data, through a release and a rollback."""
+"""A plain stack file with builds, files beside it and data, through a release and a rollback.
+
+The service `web` has the data. `free` may run on either worker, but every release finds w2 paused,
+so that node has only the images that it has pulled in advance.
+"""
 
 import json
 import secrets
+from contextlib import contextmanager
 
 import pytest
 
@@ -21,13 +26,24 @@ def container():
     return cluster().service("beside_web")["TaskTemplate"]["ContainerSpec"]
 
 
+@contextmanager
+def paused(name):
+    """Keep new tasks off a node."""
+    manager, update = cluster().managers[0], f"docker node update {name} --availability"
+    manager.run(f"{update} pause")
+    try:
+        yield
+    finally:
+        manager.run(f"{update} active")
+
+
 @pytest.fixture(scope="module")
 def files(tmp_path_factory):
     """The stack's folder, not yet deployed."""
     stack, repository = Stack(tmp_path_factory.mktemp("files"), "beside"), secrets.token_hex(4)
     web = service(
         *("./html:/srv:ro", "./run.sh:/run.sh", "./data:/data"),
-        on="node.role == worker",
+        on="node.hostname == w1",
         image=f"beside/{repository}:${{TAG:-1}}",
         build="web",
         ports=["8085:80", "127.0.0.1:8086:81"],
@@ -36,8 +52,11 @@ def files(tmp_path_factory):
         secrets=["store"],
         configs=["name"],
     )
+    free = service(
+        on="node.role == worker", image=f"beside/free{repository}:${{TAG:-1}}", build="free"
+    )
     document = {
-        "services": {"web": web},
+        "services": {"web": web, "free": free},
         "networks": {"back": {"driver": "bridge"}},
         "secrets": {"store": {"file": "store.p12"}},
         "configs": {"name": {"file": "name.txt", "template_driver": "golang"}},
@@ -47,6 +66,8 @@ def files(tmp_path_factory):
         "web/Dockerfile": f"FROM {image()}\nCOPY . /app\nVOLUME /state\n".encode(),
         "web/mark": repository.encode(),
         "web/.vault-password": b"hush",
+        "free/Dockerfile": f"FROM {image()}\nCOPY mark /\n".encode(),
+        "free/mark": b"one",
         "html/page": b"one",
         "html/empty": b"",
         "run.sh": b"#!/bin/sh\necho ran\n",
@@ -63,7 +84,8 @@ def files(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def first(files):
-    return files.run("site.yml")
+    with paused("w2"):
+        return files.run("site.yml")
 
 
 @pytest.fixture
@@ -136,11 +158,30 @@ def test_data_stays_through_a_release_and_a_rollback_without_a_valid_working_cop
 
     stack.inside("sh", "-ec", "printf ' row' >/data/kept; printf ' state' >/state/kept")
     (stack.folder / "html/page").write_text("two")
-    stack.succeed()
+    (stack.folder / "free/mark").write_text("two")
+    with paused("w2"):
+        stack.succeed("rolling_update.yml", tag="2", probe=False)
     assert seen() == "two row state"
+    assert stack.inside("cat", "/mark", name="free") == "two"
+    newer = cluster().service("beside_free")["TaskTemplate"]["ContainerSpec"]["Image"]
+    assert cluster().node("w2").docker(f"image inspect {newer}")
 
     (stack.folder / "docker-stack.yml").write_text("services: [")
-    stack.succeed("playbooks/rollback.yml")
+    with paused("w2"):
+        stack.succeed("playbooks/rollback.yml")
     assert seen() == "one row state"
     environment = dict(one.split("=", 1) for one in container()["Env"])
     assert {name: environment[name] for name in AWKWARD} == AWKWARD
+
+
+def test_a_task_starts_on_another_node_without_the_registry(stack, undo):
+    manager, home, spare = (cluster().node(name) for name in ("m1", "w1", "w2"))
+    mark = stack.inside("cat", "/mark", name="free")
+    assert stack.node("free") == home
+    undo(manager.run, "docker service scale registry=1")
+    manager.run("docker service scale --detach registry=0")
+    until(lambda: not cluster().containers("registry"), 60, "no registry")
+    with paused(home.name):
+        home.run("docker kill $(docker ps -qf name=beside_free)")
+        until(lambda: stack.node("free") == spare, 90, "a task on the other worker")
+    assert stack.inside("cat", "/mark", name="free") == mark

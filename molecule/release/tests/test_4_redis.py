@@ -7,6 +7,7 @@ import pytest
 import yaml
 
 from tests.machines.cluster import PROJECT, cluster
+from tests.machines.doctor import Doctor
 from tests.machines.tiny import IS_UP, PYTHON, Tiny, program
 
 pytestmark = pytest.mark.machines
@@ -98,3 +99,17 @@ def test_a_rotation_replaces_the_password_and_loses_no_request_and_no_data(stack
     status = stack.run("playbooks/status.yml")
     assert status.code == 0, status.output
     assert [one for one in status.result["drift"] if one["stack"] == stack.name] == []
+
+
+def test_status_and_doctor_name_a_variable_that_was_set_by_hand_but_not_its_value(stack, tmp_path):
+    typed, page = "typed-by-hand-4711", tmp_path / "status.html"
+    change = f"--env-add TOKEN={typed} --label-add note={typed}"
+    cluster().managers[0].run(f"docker service update --quiet {change} {stack.name}_web")
+    status = stack.run("playbooks/status.yml", f"page={page}")
+    doctor = Doctor(*stack.words("-vvv"))
+    for run in (status, doctor.run):
+        (found,) = (one for one in run.result["drift"] if one["stack"] == stack.name)
+        assert set(found["keys"]) == {"environment TOKEN", "deploy.labels note"}
+        assert typed not in run.output + json.dumps(run.result)
+    assert "environment TOKEN" in page.read_text()
+    assert typed not in page.read_text() + json.dumps(doctor.report)
