@@ -11,7 +11,8 @@ from typing import Any
 
 import psycopg2
 
-UPLOADS = Path("/uploads")
+UPLOADS, STATE = Path("/uploads"), Path("/state")
+FORMAT = 1  # each start migrates the data to it, and an earlier version cannot read a later one
 
 
 @contextmanager
@@ -19,7 +20,7 @@ def databases() -> Iterator[tuple[Any, sqlite3.Cursor]]:
     """Yield both cursors. An empty database gets the table, so a client sees that it is empty."""
     with (
         closing(psycopg2.connect(os.environ["DATABASE_URL"])) as postgres,
-        closing(sqlite3.connect("/state/index.db", timeout=60, isolation_level=None)) as sqlite,
+        closing(sqlite3.connect(STATE / "index.db", timeout=60, isolation_level=None)) as sqlite,
     ):
         postgres.autocommit = True
         sqlite.execute("PRAGMA journal_mode=WAL")
@@ -36,6 +37,9 @@ def texts_in(cursor: Any) -> list[str]:
 
 class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
+        if (STATE / f"format-{FORMAT + 1}").exists():
+            self.send_error(500)
+            return
         if self.path != "/texts":
             self.respond(Path("page.txt").read_text())
             return
@@ -59,4 +63,5 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(text.encode())
 
 
+(STATE / f"format-{FORMAT}").touch()
 ThreadingHTTPServer(("", 8000), Handler).serve_forever()

@@ -72,6 +72,8 @@ def test_version_1_1_makes_its_last_backups(earlier, old):
 
 def test_one_dry_run_names_every_step_of_the_upgrade(shop):
     shop.inside("web", f"sh -c 'mkdir -p /app/media && echo picture >{LOOSE}'")
+    # Only a release that replaces the task would delete that file.
+    shop.edit("compose.yml", "      SECRET_KEY:", "      MODE: live\n      SECRET_KEY:")
     shop.succeed("env", "ignore", *SHOP)  # the first comparison finds no edit
     shop.edit(".env", "SECRET_KEY=", "SECRET_KEY=laptop")
     run = shop.change_nothing("apply", "--dry-run", code=2)

@@ -71,9 +71,18 @@ def test_the_rehearsal_resumes_and_restores_the_earlier_versions_backups(copy):
     assert sorted(run.result["recovery"]["waiting"]) == ["shop-staging", "wiki"]
 
 
-def test_the_second_project_is_rehearsed_from_its_own_repository(old, new):
+def test_data_on_the_server_is_never_replaced_unasked(old, new, undo):
     wiki = Wiki(old).clone_for(new, "rehearsal")
     assert "[stack-recovery]" in wiki.change_nothing("deploy", code=2).errors
+    undo(new.run, "rm -rf /srv/wiki")
+    new.run("mkdir -p /srv/wiki && echo newer >/srv/wiki/index.html")
+    run = wiki.run(*REHEARSE)
+    assert (run.code, "backup: /srv/wiki" in run.text) == (2, True), run.output
+    assert new.run("cat /srv/wiki/index.html") == "newer\n"
+
+
+def test_the_second_project_is_rehearsed_from_its_own_repository(new):
+    wiki = Wiki(new, "rehearsal")
     run = wiki.succeed(*REHEARSE)
     assert "/srv/wiki" in restored(run)
     assert "wiki" not in run.result["recovery"]["waiting"]
@@ -90,6 +99,8 @@ def test_it_stays_a_rehearsal_in_later_runs(copy, new):
     copy.write("page.txt", edition := uuid.uuid4().hex)
     copy.succeed("deploy", "--stack", "shop")
     assert copy.page() == edition
+    for stack in ("edge", "postgres"):  # the inventory has production's ACME and repository
+        copy.change_nothing("deploy", "--stack", stack)
     for command in ("volume", "postgres"):
         copy.change_nothing(command, "backup", code=2)
     time.sleep(max(0, began + 130 - time.monotonic()))  # the job would have run twice

@@ -25,6 +25,7 @@ def test_an_interrupted_major_upgrade_keeps_every_row(shop, staging, old):
     if "POSTGRES_VERSION" not in (shop.folder / SETTINGS).read_text():
         shop.edit(SETTINGS, 'patroni:17"', 'patroni:18", POSTGRES_VERSION: 18')
         shop.commit("Upgrade PostgreSQL")
+    assert dry_run(shop.run, *UPGRADE, nodes=[old], busy=BUSY).changed
     shop.store()
     shop.interrupt(*UPGRADE, when=prints(old, "docker ps -q --filter name=postgres_upgrade"))
     shop.succeed(*UPGRADE, "--lock-wait", "120")
@@ -58,7 +59,26 @@ def test_a_rehearsed_release_finishes_an_interrupted_load(shop, staging, old):
     assert run.result["rehearsal"]["can_roll_back"] is True
     staging.assert_has(shop.acknowledged())
     assert not any("staged" in texts for texts in staging.places().values())
-    own = f"{VOLUMES}/shop-staging_uploads.before.2*/_data/staged.txt"
-    assert old.run(f"cat {own}") == "staged"
     assert production() == before
     assert shop.stored() == shop.acknowledged()
+
+
+def test_a_rehearsal_fails_if_production_cannot_read_the_migrated_data(shop, staging, old, undo):
+    production = partial(old.run, "docker ps -q --filter name=shop_web")
+    before = production()
+    undo(shop.git, "checkout", "HEAD", "--", "server.py")
+    shop.edit("server.py", "FORMAT = 1", "FORMAT = 2")
+    shop.store()
+    run = shop.run(*REHEARSE, "--snapshot", "now")
+    assert run.code == 2, run.output
+    assert run.result["rehearsal"]["can_roll_back"] is False, run.output
+    assert "500 with production's images" in run.text
+    staging.assert_has(shop.acknowledged())  # only the new image responds with this data
+    assert production() == before
+    assert shop.stored() == shop.acknowledged()
+
+
+def test_all_loads_have_kept_the_own_data_of_staging(old):
+    kept = f"{VOLUMES}/shop-staging_uploads.before"
+    assert old.run(f"cat {kept}.2*/_data/staged.txt") == "staged"
+    old.run(f"test -d {kept}.load/_data")

@@ -82,6 +82,7 @@ def test_a_further_run_keeps_newer_data(moved):
 @on_new
 def test_the_new_server_runs_the_jobs_and_backs_up_both_projects(moved, new):
     report = moved.last_report()
+    new.run("systemctl is-active swarm-backup@backup.timer")
     moved.succeed("volume", "backup")
     saved = {entry["volume"] for entry in snapshots_by(new)}
     assert saved >= {"shop_state", "shop_uploads", "/srv/wiki"}
