@@ -26,7 +26,7 @@ WEB = "services: {web: {image: 'web:1', ports: ['8080:80']}}"
 CLONE = {
     "ANSIBLE_COLLECTIONS_PATH": str(PROJECT / "collections"),
     "ANSIBLE_SSH_EXECUTABLE": "/bin/false",  # the servers do not exist
-    "PYTHONPATH": f"{PROJECT}/cli:{PROJECT}/collections",
+    "PYTHONPATH": f"{PROJECT}/cli:{PROJECT}/collections:{PROJECT}/tests/startup",
 }
 COMMAND = (sys.executable, "-P", "-m", "monsterstack")
 
