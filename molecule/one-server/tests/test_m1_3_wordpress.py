@@ -68,13 +68,14 @@ def test_the_data_survives_a_reboot(site):
     assert author(site, link).read() == ("edition-1", {"first", "second"})
 
 
-def test_a_script_gets_its_archives_after_a_notice_of_the_downtime(site, owner):
+def test_a_backup_announces_its_downtime_and_leaves_the_data_intact(site, owner):
     for project in (site, owner):
         shutil.rmtree(project.folder / "backups", ignore_errors=True)
     site.succeed("backup", "--stack", site.stack, "--only", "volumes")
     # One copy of the swarm's state is enough. It comes last, because the engine stops for it.
     run = owner.succeed("backup")
     assert run.output.index("Downtime") < run.output.index("stopping the Docker Engine")
+    assert author(site, site.link()).read() == ("edition-1", {"first", "second"})
 
 
 def test_both_projects_are_restored_on_a_wiped_server_and_the_site_stays_private(site, owner):
@@ -82,7 +83,7 @@ def test_both_projects_are_restored_on_a_wiped_server_and_the_site_stays_private
     both_servers = replace(cluster(), inventory=cluster().inventory.with_name("inventory"))
     for verb in ("wipe", "on"):
         both_servers.lab(verb, site.node.name)
-    assert site.node.run("docker volume ls --quiet") == ""
+    site.node.run("test ! -e /var/lib/docker/swarm/state.json")
     owner.succeed("restore", ",".join(map(str, archives)), "--yes")
 
     until(lambda: owner.page() == "edition-1", 300, owner.domain)

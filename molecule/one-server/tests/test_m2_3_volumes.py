@@ -59,6 +59,8 @@ def test_a_first_release_in_a_terminal_imports_the_local_database(new_site):
     site.add_services(web={"volumes": [*FIRST_MOUNTS], "deploy": SHORT_WATCH}, worker=worker)
     site.set_up()
     write_local_database(site)
+    # An image with the database would fill the empty volume without any import.
+    site.write(".dockerignore", site.read(".dockerignore") + "/data\n")
     code, output = site.in_terminal("deploy", answers=["y"])
     assert (code, output.count("Import that data?")) == (0, 1), output
     assert site.rows("/app/data/shop.db") == ["from the laptop"]
@@ -95,11 +97,22 @@ def test_a_release_pauses_without_losing_a_request_or_the_servers_files(site):
     assert served(site, "/storage", "/app/built", "/app/static") == expected
 
 
-def test_keep_joins_the_files_of_two_services_that_shared_a_folder(site):
+def test_a_terminal_can_cancel_the_pause_of_a_restart(site):
+    tasks = site.tasks()
+    code, output = site.in_terminal("restart", "web", answers=["n"])
+    assert code == 2, output
+    assert f"{site.stack}_web" in output.rpartition("[y/N]")[0]
+    assert site.tasks() == tasks
+
+
+def test_the_answer_keep_joins_the_files_of_two_services_that_shared_a_folder(site):
     time.sleep(START_SECONDS)
     for name in ("web", "worker"):
         site.inside(name, f"sh -c 'mkdir var && echo {name} >var/{name} && echo x >var/same'")
-    site.succeed("volume", "keep")
+    site.publish("edition-2")
+    code, output = site.in_terminal("deploy", answers=["k"])
+    assert (code, "repeat this command" in output) == (2, True), output
+    assert "not kept yet" not in output, output
     site.commit("Keep the files")
     assert site.files("/app/var") == {"web": "web\n", "worker": "worker\n", "same": "x\n"}
     site.upload("/app/var/new", "text")

@@ -20,9 +20,9 @@ def assert_no_leak(site):
     """Search this test's output, the reports, and all that git sees."""
     site.commit("Add all that git sees")
     texts = site.reports() | {"git": site.git("log", "--all", "--patch", "--text")}
-    texts |= {f"output {number}": run.everything for number, run in enumerate(site.runs)}
+    texts |= {f"run {number}": f"{run.output} {run.result}" for number, run in enumerate(site.runs)}
     assert "from-the-image" in texts["git"]
-    assert "result.json" in {name.rpartition("/")[2] for name in texts}
+    assert {"result.json", "junit.xml"} <= {name.rpartition("/")[2] for name in texts}
     assert [name for name in texts if any(text in texts[name] for text in PLANTED.values())] == []
 
 

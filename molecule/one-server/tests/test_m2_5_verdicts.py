@@ -60,11 +60,18 @@ def test_an_ended_worker_is_started_again_and_a_script_is_not(site):
     assert states(site, "buckets") == ["complete"]
 
 
-def test_an_application_on_loopback_fails_and_the_old_task_serves_on(site, undo):
-    undo(site.write, "server.py", site.read("server.py"))
+def test_an_application_on_loopback_is_rolled_back_and_its_verbose_run_shows_no_value(site, undo):
+    for name in ("server.py", site.file):
+        undo(site.write, name, site.read(name))
+    site.add_services(
+        migrate={"image": python_image(), "command": "true", "env_file": ".env", "restart": "no"},
+        web={"depends_on": {"migrate": {"condition": "service_completed_successfully"}}},
+    )
     site.edit("server.py", '("", 8000)', '("127.0.0.1", 8000)')
-    containers, run = site.containers(), site.run("deploy", "--stack-patience", "45")
+    containers, run = site.containers(), site.run("deploy", "--stack-patience", "45", "-vvvv")
     assert (run.code, run.rolled_back) == (2, True), run.output
+    secret = site.environment()["STRIPE_KEY"]
+    assert [line for line in run.everything.splitlines() if secret in line] == []
     (route,) = run.release["routes"]
     assert (route["state"], route["effect"]) == ("unreachable", "fails_release")
     assert "127.0.0.1" in route["detail"]

@@ -52,6 +52,13 @@ def test_the_values_of_dotenv_arrive_and_the_file_stays_out_of_the_image(new_sit
     assert site.environment()["STRIPE_KEY"] == "made-up-test-key"
 
 
+def test_a_dotenv_that_lacks_a_running_value_is_rejected(site, undo):
+    undo(site.write, ".env", site.read(".env"))
+    site.write(".env", "COLOUR=red\n")
+    assert "STRIPE_KEY" in rejected(site, "env-lost")
+    assert site.environment()["STRIPE_KEY"] not in site.runs[-1].everything
+
+
 def test_another_major_version_is_rejected(site):
     until(lambda: query(site, "db", "select 1") == "1", 60, "the database")
     site.add_services(db=postgres(16))

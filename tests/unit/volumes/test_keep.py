@@ -80,6 +80,11 @@ def test_running_and_ended_tasks_and_saved_copies_go_into_one_volume():
     assert (transfer.sender, transfer.receiver) == ("w1", "m1")
 
 
+def test_the_files_of_every_replica_go_into_one_volume():
+    made = plan([RUNNING, replace(RUNNING, id="twin", container="c3")])
+    assert parts(made) == [(name, UPLOADS, "/app/media") for name in ("new", "twin")]
+
+
 def test_a_running_task_without_data_is_copied_after_its_stop_too():
     made = plan([replace(RUNNING, items=[]), SAVED])
     assert [source for source, _volume, _folder in parts(made)] == ["new", "gone"]
