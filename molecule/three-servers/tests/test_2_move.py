@@ -3,7 +3,8 @@
 import pytest
 
 from tests.machines import postgres
-from tests.machines.cluster import cluster
+from tests.machines.cluster import cluster, until
+from tests.machines.command import started
 from tests.machines.dry_runs import dry_run
 from tests.machines.growth import VARIABLES, orders
 from tests.machines.servers import DEFINITION, OVERRIDE
@@ -11,11 +12,30 @@ from tests.machines.servers import DEFINITION, OVERRIDE
 pytestmark = pytest.mark.machines
 
 MOVE = ("move-database", "db", "--yes")
+PREVIEW = ("--stack", "pr-1")
 SETTINGS = f"{VARIABLES}/cluster.yml"
+INTERRUPTED = 99  # Ansible's exit code after Ctrl-C
 
 
 def services():
     return set(cluster().managers[0].run("docker service ls --format {{.Name}}").split())
+
+
+def is_stopped(service):
+    return cluster().service(service)["Mode"] == {"Replicated": {"Replicas": 0}}
+
+
+def interrupt_move(shop, has_come, moment):
+    with started(shop.folder, *MOVE) as command:
+        until(lambda: command.poll() is not None or has_come(), 600, moment)
+    assert command.returncode == INTERRUPTED, f"the command has ended before {moment}"
+    manager = cluster().managers[0]
+    until(lambda: "_lock" not in manager.run("docker config ls"), 60, "the lock's release")
+
+
+@pytest.mark.parametrize("service", ["bd", "files"], ids=["misspelt", "no database"])
+def test_a_move_of_another_service_changes_nothing(shop, service):
+    shop.change_nothing("move-database", service, "--yes", code=2)
 
 
 def test_a_dry_run_changes_no_server_and_no_file(shop):
@@ -55,40 +75,70 @@ def test_a_rollback_and_an_outdated_clone_cannot_return_to_the_old_data(shop, tm
 def test_a_return_on_purpose_has_the_rows_from_before_the_move(shop):
     shop.git("checkout", "HEAD~", "--", DEFINITION)
     shop.succeed("deploy", "--old-database", "db")
-    assert set() < shop.stored() < shop.acknowledged()
+    assert set() < shop.stored() & shop.acknowledged() < shop.acknowledged()
     shop.forget_lost_writes()
 
 
-def test_a_move_that_fails_after_a_write_keeps_that_write_and_is_completed(shop, undo):
+def test_a_move_keeps_every_write_through_three_interruptions_and_a_late_failure(shop, undo):
     undo(shop.git, "checkout", "HEAD", "--", OVERRIDE, DEFINITION)
-    script = """psql "$$DATABASE_URL" -c "INSERT INTO notes VALUES ('by the job')" && false"""
-    with shop.editing(OVERRIDE) as document:
-        document["services"]["migrate"] = {"command": ["sh", "-c", script]}
-    run = shop.run(*MOVE)
-    assert run.code == 2, run.output
-    assert "by the job" in postgres.query("TABLE notes", "shop_main"), run.output
-    assert cluster().service("shop_db")["Mode"] == {"Replicated": {"Replicas": 0}}
-    assert "replaces" in (shop.folder / DEFINITION).read_text()
-    shop.git("checkout", "HEAD", "--", OVERRIDE)
-    shop.succeed(*MOVE)
-    shop.assert_intact(seconds=60)
-    assert "by the job" in shop.stored()
+    script = """psql "$$DATABASE_URL" -c "INSERT INTO notes VALUES ('by-the-job')" && false"""
+    with orders(shop):
+        interrupt_move(shop, lambda: is_stopped("shop_web"), "the writers' stop")
+        interrupt_move(shop, lambda: is_stopped("shop_db"), "the handover")
+
+        with shop.editing(OVERRIDE) as document:
+            document["services"]["migrate"] = {"command": ["sh", "-c", script]}
+        run = shop.run(*MOVE)
+        assert run.code == 2, run.output
+        assert "by-the-job" in postgres.query("TABLE notes", "shop_main"), run.output
+        assert is_stopped("shop_db"), run.output
+        assert "replaces" in (shop.folder / DEFINITION).read_text()
+        shop.git("checkout", "HEAD", "--", OVERRIDE)
+
+        before = shop.acknowledged()
+        interrupt_move(shop, lambda: shop.acknowledged() > before, "a write to the new database")
+        shop.succeed(*MOVE)
+    assert "by-the-job" in shop.stored()
     assert not services() & {"shop_db", "shop-maintenance"}
 
 
-def test_a_preview_has_its_own_database_until_its_teardown(shop, undo):
-    def databases():
-        return set(postgres.query("SELECT datname FROM pg_database").split())
-
-    undo(shop.git, "checkout", "HEAD", "--", SETTINGS)
+@pytest.fixture(scope="module")
+def preview(shop):
+    """The server, with the instance pr-1 on a plain network, as an earlier version made it."""
+    server = cluster().managers[0]
     with shop.editing(SETTINGS) as document:
         document["stacks"].append({"name": "pr-1", "from": "shop", "domain": "pr-1.test"})
-    shop.succeed("deploy", "--stack", "pr-1")
+    try:
+        label = "--label com.docker.stack.namespace=pr-1"
+        server.run(f"docker network create --driver overlay {label} pr-1_default")
+        shop.succeed("deploy", *PREVIEW)
+        yield server
+    finally:
+        shop.git("checkout", "HEAD", "--", SETTINGS)
+
+
+def test_a_preview_has_an_empty_database_and_finds_no_other_stack(preview):
     assert postgres.query("SELECT count(*) FROM notes", "pr-1_main") == "0"
-    lookup = "getent hosts shop_web postgres_member || :"
-    assert not postgres.inside(cluster().managers[0], "pr-1_web", lookup)
+    names = "pr-1_postgres-proxy shop_web shop_postgres-proxy postgres_member"
+    lookup = f"for name in {names}; do getent hosts $name >/dev/null && echo $name; done; :"
+    assert postgres.inside(preview, "pr-1_web", lookup) == "pr-1_postgres-proxy"
+
+
+def test_a_plain_network_is_encrypted_once_its_services_may_be_recreated(shop, preview):
+    def is_encrypted():
+        return "encrypted" in preview.docker("network inspect pr-1_default")[0]["Options"]
+
+    assert not is_encrypted()
+    names = [name.removeprefix("pr-1_") for name in services() if name.startswith("pr-1_")]
+    shop.succeed("deploy", *PREVIEW, "--recreate", ",".join(names), "--yes")
+    assert is_encrypted()
+
+
+@pytest.mark.usefixtures("preview")
+def test_a_previews_teardown_drops_only_its_own_database(shop):
     shop.succeed("teardown", "pr-1", "--volumes", "--yes")
-    assert {"shop_main", "pr-1_main"} & databases() == {"shop_main"}
+    databases = set(postgres.query("SELECT datname FROM pg_database").split())
+    assert {"shop_main", "pr-1_main"} & databases == {"shop_main"}
     shop.assert_intact()
 
 

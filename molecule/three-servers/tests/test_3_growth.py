@@ -85,6 +85,9 @@ def test_a_restore_undoes_a_migration_and_keeps_the_replaced_database(shop, undo
     assert shop.stored() == migrated - {late}
     kept = postgres.query("SELECT max(datname) FROM pg_database WHERE datname LIKE 'shop_main~%'")
     assert set(postgres.query("TABLE notes", kept).split()) == migrated
+    shop.succeed("postgres", "drop", kept, "--yes")
+    assert kept not in postgres.query("SELECT datname FROM pg_database").split()
+    shop.assert_intact()
 
 
 def test_no_record_journal_or_file_of_a_node_has_the_databases_password():

@@ -107,6 +107,9 @@ def test_no_text_of_a_query_passes_between_the_nodes(shop):
             shop.send(text, node)
     assert text in shop.stored()
     assert counts["plain"] == 0 < counts["esp"]
+    with capture(primary, text) as control:  # the capture does find a text outside the overlay
+        clients.pop().run(f"bash -c 'echo {text} >/dev/udp/{primary.address}/9'")
+    assert control["plain"] > 0
 
 
 def test_rules_that_a_reload_removes_come_back():
