@@ -6,6 +6,7 @@ Everything goes the way a user's would: SSH, HTTP and `ansible-playbook`.
 from __future__ import annotations
 
 import asyncio
+import atexit
 import functools
 import http.client
 import json
@@ -13,6 +14,7 @@ import os
 import re
 import shutil
 import subprocess
+import tempfile
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -26,6 +28,23 @@ ARTIFACTS = Path(os.environ.get("ARTIFACTS", PROJECT / "artifacts"))
 SHARED_STACKS = PROJECT / "molecule/shared/stacks"
 PAGE_PORT = 5000
 SECRETS = ("redis_password", "id_salt", "registry_password", "secret_key")
+
+
+@functools.cache
+def _sockets() -> Path:
+    folder = tempfile.mkdtemp(prefix="ssh")
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    return Path(folder)
+
+
+def _shared_connection() -> list[str]:
+    """Return ssh's options that spare a node the login, which is most of a short command's cost.
+
+    The connection ends soon after its last use, so that it seldom outlives a reboot.
+    """
+    options = {"ControlMaster": "auto", "ControlPath": f"{_sockets()}/%h", "ControlPersist": 5}
+    options |= {"ServerAliveInterval": 10, "ServerAliveCountMax": 6}
+    return [f"-o{name}={value}" for name, value in options.items()]
 
 
 @dataclass(frozen=True)
@@ -45,8 +64,9 @@ class Node:
 
     def run(self, command: str, seconds: float = 120) -> str:
         """What a command prints, run as root by the machine's shell; fails the test if it fails."""
+        program, *options = self.ssh
         done = subprocess.run(
-            [*self.ssh, f"sudo sh -c {_quoted(command)}"],
+            [program, *_shared_connection(), *options, f"sudo sh -c {_quoted(command)}"],
             capture_output=True,
             text=True,
             timeout=seconds,
@@ -148,6 +168,10 @@ class Cluster:
         seconds = 1800 if words[0] == "mirror" else 300  # `mirror` builds images that no cache has
         done = subprocess.run(lab, capture_output=True, text=True, timeout=seconds, check=False)
         assert done.returncode == 0, f"{words}\n{done.stdout}{done.stderr}"
+        # A machine that has lost power closes no connection.
+        for node in self.nodes:
+            if node.name in words:
+                (_sockets() / node.address).unlink(missing_ok=True)
 
     def empty(self) -> None:
         """Makes the machines new ones, unless they are unused, and forgets their credentials."""
