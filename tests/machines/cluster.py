@@ -3,8 +3,6 @@
 Everything goes the way a user's would: SSH, HTTP and `ansible-playbook`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import atexit
 import functools

@@ -1,7 +1,5 @@
 """The queries of the bundled dashboards, as Grafana would send them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What a failed test on machines keeps: the nodes' journals and tasks, and this host's load."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Iterable

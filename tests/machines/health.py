@@ -1,7 +1,5 @@
 """The check between the tests of a suite: is the cluster as its inventory has it?"""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import time

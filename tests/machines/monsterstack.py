@@ -1,7 +1,5 @@
 """MonsterStack as the scenarios expect it."""
 
-from __future__ import annotations
-
 STACK = "monsterstack"
 SERVICES = {"frontend": 3, "imagebackend": 2, "redis": 1}  # replicas
 LIMITS = {  # memory in bytes, CPU time in microseconds of each 100 ms

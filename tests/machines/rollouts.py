@@ -1,8 +1,6 @@
 """What the tests of releases on machines share: sources to break, playbooks that run meanwhile,
 and what the probe saw of them."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """A real S3 server for backups: SeaweedFS from conda-forge, with one account."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import socket

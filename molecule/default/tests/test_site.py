@@ -1,7 +1,5 @@
 """What site.yml promises: from outside (HTTP, Ansible's output) and inside (the nodes)."""
 
-from __future__ import annotations
-
 import collections
 import re
 import time

@@ -1,7 +1,5 @@
 """The stack's Traefik labels, read by a real Traefik that a user would run beside it."""
 
-from __future__ import annotations
-
 import http.client
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """MonsterStack's lint, a good release, and a broken one that is rolled back."""
 
-from __future__ import annotations
-
 import json
 import time
 from pathlib import Path
