@@ -15,6 +15,6 @@ edge_env:
 docker_engine_source: "{{ 'docker' if lookup('ansible.builtin.env', 'MONSTERSTACK_LAB_ENGINE') == 'docker-ce' else 'auto' }}"
 # What audit.yml excuses here and nowhere else.
 audit_exceptions:
-  "2.5": {problems: '.* is asked without TLS', reason: "the lab's own mirror: read-only, for its machines only"}
+  "2.5": {problems: '.* is reached without TLS', reason: "the lab's own mirror: read-only, for its machines only"}
 # The lab's data is thrown away, so the doctor accepts that it has no backup.
 volume_backup_declined: true
