@@ -83,7 +83,7 @@ def test_both_projects_are_restored_on_a_wiped_server_and_the_site_stays_private
     both_servers = replace(cluster(), inventory=cluster().inventory.with_name("inventory"))
     for verb in ("wipe", "on"):
         both_servers.lab(verb, site.node.name)
-    site.node.run("test ! -e /var/lib/docker/swarm/state.json")
+    assert site.node.run("docker volume ls --quiet") == ""
     owner.succeed("restore", ",".join(map(str, archives)), "--yes")
 
     until(lambda: owner.page() == "edition-1", 300, owner.domain)
