@@ -34,6 +34,10 @@ time.sleep(60)'
 """
 
 
+def assert_no_token(output):
+    assert "SWMTKN-1" not in output, "a join token was printed"
+
+
 @pytest.fixture(scope="module")
 def stack(tmp_path_factory):
     """A stack with a build that takes long enough to be interrupted, a secret and a job."""
@@ -76,7 +80,7 @@ def interrupt(stack, tmp_path):
         finally:
             run.kill()
         assert run.process.returncode != 0, run.printed
-        assert "SWMTKN-1" not in run.printed, "a join token was printed"
+        assert_no_token(run.printed)
 
     return run_until
 
@@ -114,10 +118,12 @@ def test_a_closed_port_is_named_at_the_join(stack, interrupt):
 
 
 def test_blocked_esp_stops_every_run_before_the_first_service(stack, interrupt):
+    """Only these runs finish the join, so they are verbose too."""
     with provider_drops("ip protocol esp"):
         interrupt("Join | Join the workers", seconds=0.7)
         for _run in range(2):
-            run = stack.run("site.yml")
+            run = stack.run("site.yml", "-vvv")
+            assert_no_token(run.output)
             assert run.code != 0, run.output
             assert "ESP" in run.errors
             assert cluster().managers[0].run("docker service ls -q") == ""
@@ -128,7 +134,7 @@ def test_a_run_finishes_what_interrupted_runs_have_begun(stack, interrupt):
     interrupt("Service | Store certificate", seconds=0.5)
     interrupt(command="pgrep -fx 'sleep 6'")
     interrupt(command="docker secret ls | grep slow_token")
-    stack.succeed()
+    assert_no_token(stack.succeed("site.yml", "-vvv").output)
     assert health.lasting_problems(cluster(), 60) == []  # no node is there twice, and no lock left
     assert {node.get("/token", PORT)[2] for node in cluster().nodes} == {b"a token"}
     secrets = cluster().managers[0].run("docker secret ls --format '{{.Name}}'").split()

@@ -39,13 +39,15 @@ def test_the_swarm_uses_the_private_network_and_its_own_data_port():
 @pytest.mark.parametrize(
     ("name", "listing", "rule"),
     [
-        ("m1", "firewall-cmd --list-rich-rules", rf'address="(\S+)" port port="{DATA_PORT}"'),
-        ("w3", "ufw status", rf"(?m)^{DATA_PORT}/udp +ALLOW +(\S+)"),
+        ("m1", "firewall-cmd --list-rich-rules", r'address="(\S+)" port port="{}" protocol="{}"'),
+        ("w3", "ufw status", r"(?m)^{}/{} +ALLOW +(\S+)"),
     ],
     ids=["firewalld", "ufw"],
 )
 def test_a_systems_own_firewall_admits_the_other_nodes_and_nobody_else(name, listing, rule):
-    allowed = set(re.findall(rule, cluster().node(name).run(listing)))
+    rules = cluster().node(name).run(listing)
     others = [node for node in cluster().nodes if node.name != name]
     needed = {private(node.name) for node in others}
-    assert needed <= allowed <= needed | {node.address for node in others}
+    for port in ((2377, "tcp"), (7946, "tcp"), (7946, "udp"), (DATA_PORT, "udp")):
+        allowed = set(re.findall(rule.format(*port), rules))
+        assert needed <= allowed <= needed | {node.address for node in others}, (port, rules)
