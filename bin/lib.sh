@@ -111,14 +111,18 @@ _python_candidates() {
 }
 
 # ensure_venv [NAME] [VERSION]: makes or reuses the virtual environment NAME and puts it first in
-# PATH. NAME is controller (the default: requirements.txt) or any NAME of a
-# tests/requirements-NAME.txt; VERSION goes to find_python.
+# PATH. NAME is controller (the default: requirements.txt), acme (the edge's image) or any NAME of a
+# tests/requirements-NAME.txt; VERSION goes to find_python. services and acme get their images' Python.
 # A new lock file or another Python makes a new environment. Safe for two callers at once.
 ensure_venv() {
   local name=${1:-controller} version=${2:-} lock python key venv packages
   local filter=$PROJECT_DIR/cli/monsterstack-warnings.pth
   lock=$PROJECT_DIR/tests/requirements-$name.txt
-  [[ $name == controller ]] && lock=$PROJECT_DIR/requirements.txt
+  case $name in
+    controller) lock=$PROJECT_DIR/requirements.txt ;;
+    services) version=${version:-$NEWEST_PYTHON} ;;
+    acme) lock=$PROJECT_DIR/stacks/edge/acme/requirements.txt version=${version:-$PROJECT_PYTHON} ;;
+  esac
   [[ -r $lock ]] || die "there is no lock file $lock for the Python environment '$name'."
   python=$(find_python "$version") ||
     die "no Python ${version:-$PROJECT_PYTHON or $NEWEST_PYTHON} with venv was found in PATH or in ~/.pyenv: install one."

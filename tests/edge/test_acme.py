@@ -54,13 +54,15 @@ class Programs:
                 command, env={**os.environ, **environment}, stdout=log, stderr=subprocess.STDOUT
             )
 
-    def start_node(self, address: str, names: list[str], **environment: str) -> None:
+    def start_node(
+        self, address: str, names: list[str], python: str = sys.executable, **environment: str
+    ) -> None:
         """One that is to have certificates for these names."""
         (self._folder / "names").write_text(" ".join(names))
         (self._folder / address).mkdir(exist_ok=True)
         self.start(
             address,
-            *(*AS_IN_THE_CONTAINER, sys.executable, str(PROGRAM)),
+            *(*AS_IN_THE_CONTAINER, python, str(PROGRAM)),
             ADDRESS=address,
             PAUSE="1",
             RETRY_SECONDS="4",
@@ -255,7 +257,11 @@ printf '{{"host": "%s", "value": "%s"}}' "$2" "$3" |
 @pytest.mark.extended
 def test_a_wildcard_through_a_dns_provider_of_lego(programs, tmp_path):
     plugin, script = tmp_path / "plugin", tmp_path / "provider"
-    install = [sys.executable, "-m", "pip", "install", "-q", "--require-hashes", "--no-deps"]
+    # The plugin has no build for the services' Python, so the node runs with that of its image.
+    activate = ["bash", "-c", 'source bin/lib.sh && ensure_venv acme && echo "$VIRTUAL_ENV/bin"']
+    commands = subprocess.check_output(activate, cwd=PROGRAM.parents[3], text=True).strip()
+    python = f"{commands}/python"
+    install = [python, "-m", "pip", "install", "-q", "--require-hashes", "--no-deps"]
     locked = PROGRAM.with_name("requirements-dns.txt")
     subprocess.run([*install, "--only-binary=:all:", "--target", plugin, "-r", locked], check=True)
     script.write_text(PROVIDER)
@@ -264,6 +270,8 @@ def test_a_wildcard_through_a_dns_provider_of_lego(programs, tmp_path):
     programs.start_node(
         ADDRESSES[0],
         ["*.preview.example.com"],
+        python,
+        PATH=f"{commands}:{os.environ['PATH']}",
         ACME_DNS_PROVIDER="exec",
         DNS_SECONDS="0",
         LEGO_DISABLE_CNAME_SUPPORT="true",  # or lego asks this machine's name server
