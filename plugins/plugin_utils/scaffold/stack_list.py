@@ -11,7 +11,7 @@ import yaml
 
 from ...module_utils.preflight.stacks import LIST
 
-Entry = str | bool | list[str] | Mapping[str, "Entry"]
+type Entry = str | bool | list[str] | Mapping[str, Entry]
 
 
 def lists_in(inventory: Path) -> list[tuple[Path, str, yaml.Node]]:
