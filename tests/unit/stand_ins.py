@@ -2,6 +2,7 @@
 
 A stand-in is an action plugin of the module's name. It notes what it was asked and answers from a
 table, so that a test sees in which order and with what arguments the tasks work.
+function_stand_ins.py does the same for functions inside the modules of a release.
 """
 
 import json
@@ -14,7 +15,7 @@ from typing import Any
 
 import yaml
 
-from tests.unit.merged_calls import LOOK_UP, SHARED, START, merged_calls
+from tests.unit.function_stand_ins import DEPLOY, FUNCTIONS, patched_plugins
 
 PROJECT = Path(__file__).resolve().parents[2]
 OURS = "monsterstack.swarm"
@@ -71,14 +72,23 @@ class Played:
     output: str
     calls: list[dict[str, Any]]
 
-    def of(self, name: str) -> list[dict[str, Any]]:
-        """The calls of a module, by the last part of its name."""
-        return [call for call in self.calls if call["module"].endswith(f".{name}")]
+    def of(self, *names: str) -> list[dict[str, Any]]:
+        """The calls of these functions, and of modules by the last part of their names."""
+        return [call for call in self.calls if _name(call) in names]
 
     def order(self, *names: str) -> list[str]:
-        """Names of the modules called, only these."""
-        short = [call["module"].rpartition(".")[2] for call in self.calls]
-        return [name for name in short if name in names]
+        """The names of those calls."""
+        return [_name(call) for call in self.of(*names)]
+
+    @property
+    def deployments(self) -> list[dict[str, Any]]:
+        """The deployments of stack files, by a task of their own or inside a module."""
+        return self.of("docker_stack", DEPLOY)
+
+
+def _name(call: dict[str, Any]) -> str:
+    name: str = call["module"]
+    return name if name in FUNCTIONS else name.rpartition(".")[2]
 
 
 class Stage:
@@ -113,13 +123,9 @@ class Stage:
             there = self.swarm / source.relative_to(PROJECT)
             if source.name != "collections" and not there.exists():
                 there.symlink_to(source)
-        for place, text in merged_calls(PROJECT, answers).items():
+        for place, text in patched_plugins(PROJECT, answers).items():
             self._put(self.swarm / place, text)
-        if f"{OURS}._image_info" in answers:
-            supply = "plugins/modules/_images_supply.py"
-            text = (PROJECT / supply).read_text(encoding="utf-8")
-            self._put(self.swarm / supply, text.replace(START, f"{SHARED}{LOOK_UP}\n{START}"))
-        for name in answers:
+        for name in answers.keys() - FUNCTIONS.keys():
             space, _dot, short = name.rpartition(".")
             path = self.collections / "ansible_collections" / space.replace(".", "/")
             self._put(path / f"plugins/action/{short}.py", STAND_IN)

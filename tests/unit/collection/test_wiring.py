@@ -14,6 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host_par
     parse_hosts,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
+from tests.unit.function_stand_ins import LOOK_UP
 from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage, role
 
 STACK_FILES = ["vars/common.yml"]
@@ -436,7 +437,7 @@ def test_an_interrupted_upgrade_is_resumed(label: bool, tmp_path: Path) -> None:
 def test_a_dry_run_accepts_an_image_that_it_has_not_loaded(dry: bool, tmp_path: Path) -> None:
     """A dry run loads no archive, so it must accept a tag that only the archive has."""
     lacks = {"name": "reg/shop/web", "tag": "2.0", "exists": False, "digest": None, "error": None}
-    answers: Answers = {f"{OURS}._image_info": [({}, {"images": [lacks]})]}
+    answers: Answers = {LOOK_UP: [({}, {"images": [lacks]})]}
     given = {
         "images_mode": "load",
         "images_registry": "reg",

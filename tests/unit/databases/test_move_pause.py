@@ -27,6 +27,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.route_r
     State,
 )
 from ansible_collections.monsterstack.swarm.plugins.modules._database_handover import handed_over
+from tests.unit.function_stand_ins import DEPLOY, WAIT
 from tests.unit.release.test_role import GOOD, JOB, STEP, released
 from tests.unit.stand_ins import OURS
 
@@ -139,7 +140,7 @@ def test_the_site_reopens_once_it_responds(services, responses, expected):
 
 
 FAILED = {**GOOD, "verdict": "failed"}
-BAD_JOB = {"stack_verdict": [({"logs": True}, {**FAILED, "failed": True}), ({}, GOOD)]}
+BAD_JOB = {WAIT: [({"job": True}, FAILED), ({}, GOOD)]}
 BAD_RELEASE = {"stack_verdict": [({"fail": False}, FAILED), ({}, GOOD)]}
 SOME = {"_database_writes": [({}, {"writes": "some"})]}
 HANDED_OVER = {"stopped": True, "image": "a:1", "copied": "17:a"}
@@ -209,7 +210,7 @@ def test_a_run_returns_only_to_current_data(tmp_path, name):
         "_database_copy": [({}, {"database": {}, "fingerprint": "17:a"})],
         "_database_writes": [({"fingerprint": "17:a"}, {"writes": "none"})],
     }
-    answers = {f"{OURS}.{name}": rows for name, rows in (answers | faults).items()}
+    answers = {n if n == WAIT else f"{OURS}.{n}": rows for n, rows in (answers | faults).items()}
     answers["community.docker.docker_swarm_service_info"] = [({}, {"exists": False})]
     answers["community.docker.docker_swarm_service"] = [({}, {"changed": True})]
     running = {name: {"stopped": bool(old), "image": "a:1"} for name in ("db", "web", "worker")}
@@ -227,5 +228,5 @@ def test_a_run_returns_only_to_current_data(tmp_path, name):
     events = [one for one in map(event, done.calls) if one]
     checks = [] if old else ["copy"]  # a dry run, while the site is up
     assert (done.code, events) == (code, checks + expected.split()), done.output
-    order = done.order("docker_stack", "_stack_state")
-    assert order[0] == "docker_stack", "the proxy starts before anything stops"
+    order = done.order(DEPLOY, "docker_stack", "_stack_state")
+    assert order[0] == DEPLOY, "the proxy starts before anything stops"

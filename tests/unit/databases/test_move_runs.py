@@ -15,6 +15,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.databases impor
     target as database_target,
 )
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
+from tests.unit.function_stand_ins import COMPARE
 from tests.unit.release import test_recordings as recordings
 from tests.unit.stand_ins import PROJECT, Stage
 
@@ -137,7 +138,7 @@ def dry_run(
     done = recordings.release(tmp_path, *words, files=FILES | (files or {}))
     written = {one.name: one.read_text() for one in (tmp_path / "stacks/shop").iterdir()}
     assert written == FILES | (files or {})
-    assert not done.of("docker_stack")
+    assert not done.deployments
     return done
 
 
@@ -146,14 +147,14 @@ def dry_run(
 def test_a_dry_run_accepts_a_move_that_would_work(tmp_path, monkeypatch, member):
     done = dry_run(tmp_path, monkeypatch, member=member)
     assert done.code == 0, done.output
-    compared = [one["args"] for one in done.of("_stack_release")]
+    compared = [one["args"] for one in done.of(COMPARE)]
     assert compared
     assert ("postgres-proxy" in json.dumps(compared)) == member
 
 
 BROKEN = "services: {db: {profiles: [off]}, web: {environment: {A: '${MISSING:?}'}}}"
 FAULTS = {
-    "PostgreSQL 18": ({"version": 18}, "PostgreSQL 18"),
+    "PostgreSQL 19": ({"version": 19}, "PostgreSQL 19"),
     "a wrong override file": ({"files": {"compose.postgres.yml": BROKEN}}, "MISSING"),
     "a stopped stack": ({"stopped": True}, "[stack-stopped]"),
     "no repository": ({"backups": {"jobs": {}, "timers": []}}, "out of the backups"),
@@ -179,4 +180,4 @@ def test_apply_removes_the_maintenance_page_of_an_interrupted_move(tmp_path, mon
     done = recordings.release(tmp_path, recordings.AS_SITE, compared=recordings.UNCHANGED)
     assert done.code == 0, done.output
     assert [call["args"] for call in done.of("_database_reopen")] == [{"stack": "shop"}]
-    assert not done.of("docker_stack")
+    assert not done.deployments

@@ -24,6 +24,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.defin
     Definition,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import plain_stacks
+from tests.unit.function_stand_ins import DEPLOY
 from tests.unit.playing import needs_client
 from tests.unit.release import test_role as role
 
@@ -163,11 +164,11 @@ def test_only_dockers_client_gets_the_password(tmp_path, monkeypatch, fails):
     bad = {"failed": True, "rc": 1, "stderr": f"code = InvalidArgument desc = a:{PASSWORD}@b"}
     done = role.released(
         tmp_path,
-        {"community.docker.docker_stack": [({}, good), ({}, bad if fails else good)]},
+        {DEPLOY: [({}, good)], "community.docker.docker_stack": [({}, bad if fails else good)]},
         plan={"compose": document, "text": text, "steps": [job]},
     )
     assert done.code == 2 * fails, done.output
-    deployed = [call["seen"]["compose"] for call in done.of("docker_stack")]
+    deployed = [call["seen"]["compose"] for call in done.deployments]
     modes = ["pipe", *["0o600"] * (1 + fails)]
     assert deployed == [[mode, text.replace(HELD, PASSWORD)] for mode in modes]
     assert [line for line in done.output.splitlines() if PASSWORD in line] == []

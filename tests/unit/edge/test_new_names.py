@@ -7,6 +7,7 @@ from functools import partial
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.state import EdgeState
+from tests.unit.function_stand_ins import DEPLOY, RECORD
 from tests.unit.release import test_recordings as recordings
 
 PEERS = "edge_peers_0123456789ab"
@@ -31,13 +32,13 @@ def deploy(tmp_path, monkeypatch, host, *options):
 
 
 def deployed(done):
-    return [one["args"]["name"] for one in done.calls if one["module"].endswith(".docker_stack")]
+    return [one["args"]["stack" if one["module"] == DEPLOY else "name"] for one in done.deployments]
 
 
 def test_a_new_host_name_replaces_only_the_edges_name_and_tls_secrets(tmp_path, monkeypatch):
     done = deploy(tmp_path, monkeypatch, "store.test")
     assert deployed(done) == ["edge", "shop"]
-    records = [one["args"] for one in done.calls if one["args"].get("state") == "recorded"]
+    records = [one["args"] for one in done.of(RECORD)]
     secrets = {name.split("_")[1]: name for name in records[0]["secrets"]}
     assert sorted(secrets) == ["certificates", "names", "peers"]
     assert secrets["peers"] == PEERS

@@ -24,6 +24,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.postgres.creati
     read_disk,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import databases, objects
+from tests.unit.function_stand_ins import COMPARE, CREATE, RECORD
 from tests.unit.playing import ansible_playbook
 from tests.unit.release import test_recordings as recordings
 from tests.unit.release.test_recordings import AS_SITE, PLAIN, release
@@ -223,10 +224,11 @@ def test_site_releases_postgres_first_and_then_creates_the_database(tmp_path, re
     assert request["passwords"] == {"shop_main": password}
     assert int(request["release"]) == 1  # a restore point, although the stack has no job
     assert (request["connections"], "extensions" in request) == ({"shop_main": 5}, False)
-    stored = [call["args"].get("secrets", {}).get("dsn") for call in done.of("_stack_secrets")]
+    stored = [call["args"]["values"].get("dsn") for call in done.of(CREATE)]
     assert f"p={password}" in stored
-    assert "postgresql://shop_main:" in str(done.of("_stack_release"))
-    assert password not in done.output + str(done.of("_stack_release"))
+    compared_and_recorded = str(done.of(COMPARE, RECORD, "_stack_release"))
+    assert "postgresql://shop_main:" in compared_and_recorded
+    assert password not in done.output + compared_and_recorded
 
 
 @pytest.mark.extended

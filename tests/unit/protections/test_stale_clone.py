@@ -4,6 +4,7 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.git_command import GitError
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime import git
+from tests.unit.function_stand_ins import RECORD
 from tests.unit.protections.test_older_checkout import AFTER, BEFORE, Checkout
 from tests.unit.release import test_recordings as recordings
 
@@ -99,7 +100,7 @@ def test_the_checks_name_lets_a_stale_clone_release_its_commit(tmp_path, monkeyp
     commit = Checkout(tmp_path).commit({}, BEFORE)
     done = deploy(tmp_path, monkeypatch, "-e", "skip_checks=stale-clone")
     assert done.code == 0, done.output
-    (recorded,) = (c for c in done.of("_stack_release") if c["args"].get("state") == "recorded")
+    (recorded,) = done.of(RECORD)
     assert recorded["args"]["commit"] == commit
 
 

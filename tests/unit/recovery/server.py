@@ -13,10 +13,10 @@ import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import recovery_record
 from tests.unit.folder_engine import FolderEngine
-from tests.unit.merged_calls import START
+from tests.unit.function_stand_ins import COMPARE, DEPLOY, LOOK_UP, RECORD, START
 from tests.unit.preflight.test_checks import info
 from tests.unit.release.test_recordings import CONVERGED, NEW
-from tests.unit.release.test_role import PLAN
+from tests.unit.release.test_role import INSIDE, PLAN
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 
 REAL = ("_recovery_state", "_recovery_data", "_volume_restore", "_volume_backup_info")
@@ -168,6 +168,7 @@ class Server:
         cluster = {"exists": True, "primary": "m1", "cluster_id": "c", "autolock": False}
         documents = {name: document(volumes.get(name, {})) for name in ("shop", "staging", "edge")}
         plans = [({"stack": name}, {**PLAN, "compose": text}) for name, text in documents.items()]
+        plans.append(({"stack": "postgres"}, PLAN))
         answers = {
             "_preflight": [({}, {"findings": [], "services": {}})],
             "_cluster_plan": [({}, cluster)],
@@ -175,18 +176,15 @@ class Server:
             "_credentials_plan": [({}, {"folder": str(self.folder), "kept": {}})],
             "_stack_lock": [({}, {"others_worked": False, "secrets": [], "versions": {}})],
             "_image_info": [({}, {"images": [image]})],
-            "_stack_lint": [({}, {"errors": [], "findings": [], "room": [], "summary": "ok"})],
             "stack_verdict": [({}, CONVERGED)],
-            "_stack_release": [
-                *[({"state": "recorded"}, {"number": 1, "retired": []})] * 20,
-                *plans * 20,
-                ({"stack": "postgres"}, PLAN),
-            ],
+            "_stack_release": plans,
             "_pgcluster": [({}, {"status": {"database_names": []}})],
         }
         for name in ("_stack_secrets", "_text_files", "_volume_backup", "_private_file"):
             answers[name] = [({}, {})]
         answers = {f"{OURS}.{name}": rows for name, rows in answers.items()}
+        answers |= INSIDE | {COMPARE: plans, LOOK_UP: [({}, {"images": [image]})]}
+        answers[RECORD] = [({}, {"number": 1, "retired": []})]
         for name in ("login", "stack", "swarm_service"):
             answers[f"community.docker.docker_{name}"] = [({}, {})]
         setup = REDIRECTED.format(folder=self.folder)
@@ -222,5 +220,5 @@ class Server:
 
 def steps(done):
     """Return the fetched snapshots and the deployed stacks, in their order."""
-    calls = (call for call in done.calls if call["module"].endswith((".fetch", ".docker_stack")))
-    return [call["args"]["name"] for call in calls]
+    calls = done.of("fetch", "docker_stack", DEPLOY)
+    return [call["args"]["stack" if call["module"] == DEPLOY else "name"] for call in calls]

@@ -20,6 +20,7 @@ from typing import Any
 import pytest
 import yaml
 
+from tests.unit.function_stand_ins import CREATE, DEPLOY, LINT, PRUNE
 from tests.unit.playing import needs_client
 from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage
 
@@ -189,9 +190,8 @@ def adopt(tmp_path: Path, *words: str, then: bool = False) -> Played:
     answers: Answers = {
         f"{OURS}._stack_lock": [({}, free)],
         f"{OURS}.stack_verdict": [({}, good)],
-        f"{OURS}._stack_secrets": [({}, {})],
-        f"{OURS}._stack_lint": [({}, {"errors": [], "room": []})],
-        "community.docker.docker_stack": [({}, {})],
+        LINT: [({}, {"errors": [], "room": []})],
+        **{name: [({}, {})] for name in (CREATE, DEPLOY, PRUNE, "community.docker.docker_stack")},
     }
     given = ["stack=legacy", f"stacks_dir={tmp_path}/stacks", *words]
     stage = tmp_path / f"stage{len(list(tmp_path.glob('stage*')))}"
@@ -224,7 +224,7 @@ def test_adoption_changes_no_service_and_the_next_run_is_a_no_op(
     assert "web keeps its 5 replicas until the file has another number than 2." in done.output
     # The release and the compose file on the manager; nothing by the next run.
     assert len(re.findall("^changed: ", done.output, re.MULTILINE)) == 2, done.output
-    assert not done.order("docker_stack", "_stack_secrets")
+    assert not done.of("docker_stack", DEPLOY, CREATE, PRUNE)
     taken = record(swarm)
     assert taken["images"]["web"] == f"python:3.15-slim@{DIGEST}"
     assert set(taken["adopted"].values()) == {"legacy_token", "legacy_page"}
@@ -260,7 +260,7 @@ def test_a_release_lists_manual_changes_to_a_service(tmp_path: Path, swarm: Swar
     web["TaskTemplate"]["ContainerSpec"].setdefault("Env", []).append("FOO=bar")
     web["Labels"]["own"] = "mine"
     done = adopt(tmp_path, then=True)
-    assert done.order("docker_stack"), done.output
+    assert done.deployments, done.output
     for line in (
         "by hand since then: environment FOO: only in the cluster",
         "by hand since then: deploy.labels own: only in the cluster",

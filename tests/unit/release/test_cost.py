@@ -6,7 +6,6 @@ import json
 import os
 import shutil
 import time
-from collections import Counter
 from dataclasses import asdict, replace
 
 import pytest
@@ -102,13 +101,12 @@ def test_a_module_ships_no_more_than_its_limit(module):
 
 def test_the_recorded_release_calls_each_module_once():
     recording = json.loads((PROJECT / "tests/unit/recorded_releases/good.json").read_text())
-    names = (key.rpartition(".")[2] for call in recording["calls"] for key in call if "." in key)
-    # These are parts of _release_plan and _release_finish, whose calls test_release_modules counts.
-    merged = {"_stack_release", "_stack_lint", "_stack_secrets", "docker_swarm_service"}
+    names = [call["module"].rpartition(".")[2] for call in recording["calls"] if "module" in call]
     on_the_controller = {"_availability_probe", "_http_smoke"}
-    calls = Counter(name for name in names if name not in merged | on_the_controller)
+    calls = [name for name in names if name not in on_the_controller]
     # The task that unlocks makes no call after a good release.
-    assert calls == {"_stack_lock": 2, "_image_info": 1, "docker_stack": 1, "stack_verdict": 1}
+    expected = ["_release_begin", "_release_act", "docker_stack", "stack_verdict"]
+    assert calls == [*expected, "_release_finish"]
 
 
 class Link:

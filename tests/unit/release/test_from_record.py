@@ -4,7 +4,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.from_re
     from_record,
 )
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
-from tests.unit.release.test_role import GOOD, LAST, PLAN
+from tests.unit.function_stand_ins import COMPARE, READ, RECORD
+from tests.unit.release.test_role import GOOD, INSIDE, PLAN
 from tests.unit.stand_ins import OURS, Stage
 
 TOKEN = "shop_api_token_0123456789ab"
@@ -27,20 +28,16 @@ def play(tmp_path, playbook, files):
         (shop / name).write_text(text)
     plan = {**PLAN, "plan": {"web": {"action": "changed"}}, "registries": []}
     answers = {
+        **INSIDE,
+        COMPARE: [({}, plan)],
         f"{OURS}._host_info": [({}, info("m1", files={}))],
         f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
         f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, RUNNING)],
         f"{OURS}._stack_state": [({}, {})],
-        f"{OURS}._stack_lint": [({}, {"errors": [], "findings": [], "room": []})],
         f"{OURS}.stack_verdict": [({}, {**GOOD, "services": {}})],
-        f"{OURS}._stack_secrets": [({}, {})],
         f"{OURS}._private_file": [({}, {})],
-        f"{OURS}._stack_release": [
-            ({"state": "recorded"}, {"number": 3, "retired": []}),
-            ({"release": 1}, LAST),
-            ({}, plan),
-        ],
+        f"{OURS}._stack_release": [({}, plan)],
         **{
             f"community.docker.docker_{name}": [({}, {})]
             for name in ("login", "stack", "network", "network_info", "swarm_service")
@@ -49,6 +46,7 @@ def play(tmp_path, playbook, files):
     words = ["-e", f"stacks_dir={shop.parent} stack=shop"]
     # The stand-in has no systemd for the timer of the repair.
     hosts = {"m1": {"ansible_host": "127.0.0.1", "swarm_repair_endpoints": False}}
+    hosts["m1"]["stack_dir"] = str(tmp_path / "manager")
     return Stage(tmp_path / "stage", answers).play(playbook, *words, hosts=hosts)
 
 
@@ -60,10 +58,10 @@ def test_a_rollback_keeps_the_recorded_secrets_and_scale(tmp_path):
     done = play(tmp_path, "rollback.yml", files)
     assert done.code == 0, done.output
     assert done.output.count("uses the cluster's record") == 1, done.output
-    read, *_others, recorded = (call["args"] for call in done.of("_stack_release"))
+    read, recorded = (call["args"] for call in done.of(READ, RECORD))
     assert (read["release"], read["secret_names"]) == (1, {"api_token": TOKEN})
     assert (recorded["secrets"], recorded["scale"]) == ([TOKEN], SCALE)
-    assert len(done.of("docker_stack")) == 1
+    assert len(done.deployments) == 1
 
 
 def test_a_stack_with_a_broken_template_can_be_stopped(tmp_path):

@@ -14,6 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.indepen
     are_independent,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.run_locks import RunLocks
+from tests.unit.function_stand_ins import COMPARE, WAIT
 from tests.unit.release import test_recordings as recordings
 from tests.unit.release.test_role import JOB
 from tests.unit.stand_ins import OURS, PROJECT, Stage
@@ -127,10 +128,10 @@ ActionModule._from_here = note
 @pytest.mark.extended
 def test_a_stack_waits_for_the_edge_but_not_for_another_stacks_job(tmp_path, monkeypatch):
     def gated_stage(folder, answers):
-        compared = answers[f"{OURS}._stack_release"]
+        compared = answers[COMPARE]
         plan = compared.pop()[1]
         for name, steps in {"shop": [JOB], "blog": [], "edge": []}.items():
-            compared.append(({"stack": name, "state": "read"}, {**plan, "steps": steps}))
+            compared.append(({"stack": name}, {**plan, "steps": steps}))
         stage = Stage(folder, {**answers, f"{OURS}._job_absent": [({}, {})]})
         actions = stage.swarm / "plugins/action"
         real = (PROJECT / "plugins/action/_http_smoke.py").read_text()
@@ -157,7 +158,7 @@ def test_a_stack_waits_for_the_edge_but_not_for_another_stacks_job(tmp_path, mon
     shop = files("web", "migrate", before=["migrate"])
     done = recordings.release(tmp_path, plays, files=shop, stacks=["shop", "blog", "edge"])
     assert done.code == 0, done.output
-    checks = [one for one in done.calls if one["module"].endswith(("_verdict", "_http_smoke"))]
+    checks = done.of(WAIT, "stack_verdict", "_http_smoke")
     order = [(call.get("host") or call["args"]["stack"]).removeprefix("stack ") for call in checks]
     assert order == ["blog", "edge", "blog", "shop", "shop"], done.output
 

@@ -1,5 +1,6 @@
 """A release that is rejected after the nodes were inspected."""
 
+from tests.unit.function_stand_ins import LINT
 from tests.unit.release.test_role import released
 from tests.unit.stand_ins import OURS
 
@@ -10,7 +11,7 @@ def test_a_rejection_after_the_inspection_is_the_only_error(tmp_path):
     question = {"node": "one", "volumes": [], "paths": ["/srv/nowhere"], "writes": []}
     answers = {
         f"{OURS}._volume_probe": [({}, {})],
-        f"{OURS}._stack_lint": [({}, {"errors": [REJECTION], "findings": [], "room": []})],
+        LINT: [({}, {"errors": [REJECTION], "findings": [], "room": []})],
     }
     done = released(
         tmp_path,
@@ -22,4 +23,4 @@ def test_a_rejection_after_the_inspection_is_the_only_error(tmp_path):
     assert done.code == 2, done.output
     assert REJECTION in done.output
     assert done.output.count("fatal:") == 1, done.output
-    assert not done.of("docker_stack")
+    assert not done.deployments

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.unit.function_stand_ins import COMPARE, CREATE, DEPLOY, PRUNE, RECORD, REMOVE
 from tests.unit.release.test_role import BAD, GOOD, LAST, PLAN, SERVICE, SMOKE, released, written
 from tests.unit.stand_ins import OURS
 
@@ -11,7 +12,7 @@ WORK = {"services": ["web"], "ports": {}, "networks": [], "harmless": False}
 def test_a_service_is_not_recreated_without_the_recreate_option(tmp_path):
     done = released(tmp_path, plan={"obstacles": WORK, "rejections": ["web must be recreated"]})
     assert done.code == 2, done.output
-    assert done.order("_stack_obstacles", "_stack_secrets", "docker_stack") == []
+    assert done.order("_stack_obstacles", CREATE, PRUNE, DEPLOY, "docker_stack") == []
 
 
 def test_a_rejected_release_is_rolled_back_and_prints_no_secret(tmp_path):
@@ -20,10 +21,9 @@ def test_a_rejected_release_is_rolled_back_and_prints_no_secret(tmp_path):
     error = {"failed": True, "rc": 1, "stderr": 'cannot use "SALT=s3cret-s3cret"'}
     bad = {**BAD, "ended": [{"service": "web", "container": "4c00", "node": "far"}]}
     answers = {
+        COMPARE: [({"recreate": ["web"]}, {**PLAN, "compose": compose, "obstacles": WORK})],
         f"{OURS}._stack_release": [
-            ({"state": "recorded"}, {"number": 2}),
-            ({"release": 1, "recreate": ["web"]}, {**LAST, "obstacles": WORK}),
-            ({"recreate": ["web"]}, {**PLAN, "compose": compose, "obstacles": WORK}),
+            ({"release": 1, "recreate": ["web"]}, {**LAST, "obstacles": WORK})
         ],
         f"{OURS}._stack_obstacles": [({"obstacles": WORK}, {})],
         f"{OURS}.stack_verdict": [({}, bad), ({}, GOOD)],
@@ -63,7 +63,7 @@ def test_a_retried_deploy_removes_old_jobs_and_tests_only_nodes_with_the_port(tm
     assert done.code == 0, done.output
     assert "changed: [m1]" in done.output.split("Deploy the stack]")[1].split("TASK")[0]
     assert done.of("_http_smoke")[0]["args"]["addresses"] == ["192.0.2.2"]
-    assert done.order("_job_absent", "docker_swarm_service")[0] == "_job_absent"
+    assert done.order("_job_absent", REMOVE, "docker_swarm_service")[0] == "_job_absent"
 
 
 def test_a_node_that_ssh_does_not_reach_fails_the_inspection(tmp_path):
@@ -79,7 +79,7 @@ def test_a_node_that_ssh_does_not_reach_fails_the_inspection(tmp_path):
     assert done.code == 2, done.output
     assert "w1: its volumes cannot be inspected" in done.output
     assert "unreachable=0" in done.output
-    assert not done.of("docker_stack")
+    assert not done.deployments
 
 
 @pytest.mark.extended
@@ -98,6 +98,6 @@ def test_all_follow_ups_run_in_order_and_the_release_is_recorded_once(tmp_path):
     }
     done = released(tmp_path, answers, plan=plan)
     assert done.code == 0, done.output
-    order = ["_stack_spread", "docker_stack", "_stack_release", "_job_absent", "_stack_secrets"]
-    assert done.order(*order) == ["_stack_release", "docker_stack", *order]
+    order = ["_stack_spread", "docker_stack", RECORD, "_job_absent", PRUNE]
+    assert done.order(COMPARE, *order) == [COMPARE, "docker_stack", *order]
     assert [release["number"] for release in written(tmp_path)] == [2]

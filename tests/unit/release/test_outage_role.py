@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from tests.unit.function_stand_ins import COMPARE, OUTAGE, RECORD
 from tests.unit.release.test_role import BAD, GOOD, LAST, PLAN, SERVICE, released
 from tests.unit.stand_ins import OURS
 
@@ -11,24 +12,22 @@ STACK = {"services": {"web": {"image": "web:2", "deploy": {"replicas": 3}}}}
 HOLDS = {"web": {"replicas": 1, "stop_first": False}}
 WEB = SERVICE | {"verdict": "converged", "seconds": 1.0}
 CONVERGED = GOOD | {"seconds": 1.0, "services": {"web": WEB}}
-WORK = ("_stack_hold", "docker_stack", "stack_verdict", "_stack_release")
+WORK = ("_stack_hold", "docker_stack", "stack_verdict", COMPARE, RECORD, "_stack_release")
 
 
 def release(tmp_path, *verdicts):
     answers = {
         f"{OURS}._stack_hold": [({"holds": HOLDS}, {}), ({}, {"versions": {"web": 9}})],
         f"{OURS}.stack_verdict": [({}, verdict) for verdict in verdicts],
-        f"{OURS}._stack_release": [
-            ({"state": "recorded"}, {"number": 2}),
-            ({"release": 1}, LAST | {"handed_over": json.dumps(STACK)}),
-            ({}, PLAN | {"compose": STACK}),
-        ],
+        f"{OURS}._stack_release": [({"release": 1}, LAST | {"handed_over": json.dumps(STACK)})],
+        COMPARE: [({}, PLAN | {"compose": STACK})],
+        OUTAGE: [({}, HOLDS)],
     }
     return released(tmp_path, answers)
 
 
 def deployed_replicas(done):
-    texts = [call["seen"]["compose"][1] for call in done.of("docker_stack")]
+    texts = [call["seen"]["compose"][1] for call in done.deployments]
     return [json.loads(text)["services"]["web"]["deploy"]["replicas"] for text in texts]
 
 
@@ -36,8 +35,8 @@ def deployed_replicas(done):
 def test_a_good_release_is_recorded_after_the_counts_are_restored(tmp_path):
     done = release(tmp_path, CONVERGED)
     assert done.code == 0, done.output
-    assert done.order(*WORK)[1:] == [*WORK[:3], "_stack_hold", "stack_verdict", "_stack_release"]
-    assert done.of("_stack_release")[-1]["args"]["compose"] == STACK
+    assert done.order(*WORK) == [COMPARE, *WORK[:3], "_stack_hold", "stack_verdict", RECORD]
+    assert done.of(RECORD)[-1]["args"]["compose"] == STACK
     assert deployed_replicas(done) == [1]
 
 
@@ -55,5 +54,5 @@ def test_a_failure_after_restoring_the_counts_fails_the_run_without_rollback(tmp
         tmp_path, CONVERGED, CONVERGED | {"services": {"web": WEB | {"verdict": "failed"}}}
     )
     assert done.code == 2, done.output
-    assert done.of("_stack_release")[-1]["args"]["verdict"] == "converged"
+    assert done.of(RECORD)[-1]["args"]["verdict"] == "converged"
     assert deployed_replicas(done) == [1]

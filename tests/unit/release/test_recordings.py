@@ -13,7 +13,20 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
-from tests.unit.release.test_role import GOOD, LAST, PACED, PLAN
+from tests.unit.function_stand_ins import (
+    COMPARE,
+    DEPLOY,
+    FINGERPRINT,
+    FUNCTIONS,
+    IS_LOGGED_IN,
+    LINT,
+    LOOK_UP,
+    READ,
+    RECORD,
+    TRY_LOCK,
+    UNLOCK,
+)
+from tests.unit.release.test_role import GOOD, INSIDE, LAST, PACED, PLAN, WORK
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 
 RECORDINGS = Path(__file__).parents[1] / "recorded_releases"
@@ -47,7 +60,13 @@ configs:
     "page.html": "Hello {{ you }}",
     "definition.yml": json.dumps({"stack_definition": DEFINITION}),
 }
-LOGIN = {"community.docker.docker_login": [({}, {})]}
+LOCK_MODULE = f"""#!/usr/bin/python
+from ansible.module_utils.basic import AnsibleModule
+
+names = ("stack", "state", "owner", "wait", "envelope_key")
+module = AnsibleModule({{name: dict(type="raw") for name in names}}, supports_check_mode=True)
+module.exit_json(others=[], held=False, **{RUNNING!r})
+"""
 AS_SITE = [
     {
         "import_playbook": "preflight.yml",
@@ -67,27 +86,28 @@ def release(
     facts = info("m1", files={}, releases={"shop": {**RUNNING, "fingerprint": "a"}}, locks=[])
     image = {"name": "web", "tag": "2", "exists": True, "digest": NEW, "ref": f"web:2@{NEW}"}
     report = {"requests": 90, "failed": 0, "longest_gap": 0.1, "duration": 4.5}
+    plan = {**PLAN, "registries": ["docker.io"], **dict(compared)}
     answers = {
+        **INSIDE,
+        COMPARE: [({}, plan)],
+        TRY_LOCK: [({}, {"is_free": True})],
+        FINGERPRINT: [({}, {"fingerprint": "a"})],
+        LOOK_UP: [({}, {"images": [image]})],
+        IS_LOGGED_IN: [({}, {"is_stored": True})],
         f"{OURS}._host_info": [({}, facts)],
         f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
         f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
-        f"{OURS}._stack_lock": [({"state": "tried"}, {"fingerprint": "a"}), ({}, RUNNING)],
+        f"{OURS}._stack_lock": [({}, RUNNING)],
         f"{OURS}._image_info": [({}, {"images": [image]})],
-        f"{OURS}._stack_lint": [({}, {"errors": [], "findings": [], "room": [], "summary": "ok"})],
         f"{OURS}.stack_verdict": [({}, verdict) for verdict in (*verdicts, CONVERGED)],
-        f"{OURS}._stack_release": [
-            ({"state": "recorded"}, {"number": 2, "retired": []}),
-            ({"release": 1}, LAST),
-            ({}, {**PLAN, "registries": ["docker.io"], **dict(compared)}),
-        ],
+        f"{OURS}._stack_release": [({"release": 1}, LAST), ({}, plan)],
         f"{OURS}._availability_probe": [
             ({"state": "started"}, {"pid": 0}),
             ({"state": "watched"}, {"verdict": "good", "why": "seen"}),
             ({"state": "stopped"}, {"report": report}),
         ],
-        **{f"{OURS}.{name}": [({}, {})] for name in ("_stack_secrets", "_http_smoke")},
-        **{f"community.docker.docker_{n}": [({}, {})] for n in ("stack", "swarm_service")},
-        "community.docker.docker_login": [({}, {"is_stored": True})],
+        f"{OURS}._http_smoke": [({}, {})],
+        **{f"community.docker.docker_{n}": [({}, {})] for n in ("stack", "swarm_service", "login")},
         **dict(more),
     }
     host = {"ansible_host": "127.0.0.1", "secret_key": "k" * 64, "stack_who": "ann", **inventory}
@@ -95,7 +115,13 @@ def release(
     host["stack_dir"] = str(tmp_path / "manager")
     chosen = "" if "stacks" in inventory else " stack=shop"
     options = ("-e", f"stacks_dir={shop.parent}{chosen}", *options)
-    return Stage(tmp_path / "stage", answers).play(playbook, *options, hosts={"m1": host})
+    stage = Stage(tmp_path / "stage", answers)
+    if UNLOCK in answers:
+        # Only the real action knows whether the run still holds its lock.
+        action = "plugins/action/_stack_lock.py"
+        stage._put(stage.swarm / action, (PROJECT / action).read_text())
+        stage._put(stage.swarm / "plugins/modules/_stack_lock.py", LOCK_MODULE)
+    return stage.play(playbook, *options, hosts={"m1": host})
 
 
 def assert_as_recorded(name, found, tmp_path):
@@ -128,16 +154,32 @@ RELEASES = {
 }
 
 
+# These keys have random values, or those of this process and this computer.
+UNSTABLE = {"key", "envelope_key", "order", "owner", "lock_owner", "cache"}
+
+
+def stable(value):
+    if not isinstance(value, dict):
+        return value
+    return {key: bool(one) if key in UNSTABLE else stable(one) for key, one in value.items()}
+
+
 @pytest.mark.parametrize("name", RELEASES)
-def test_a_release_matches_its_recording(tmp_path, name):
+def test_a_release_matches_its_recording(tmp_path, monkeypatch, name):
+    """`calls` has each module, and the replaced functions that it or the controller then calls."""
+    monkeypatch.setenv("NOTE_MODULES", "1")
     command, cluster = RELEASES[name]
-    done = release(tmp_path, *command, **cluster)
+    done = release(tmp_path, *command, more={UNLOCK: [({}, {})]}, **cluster)
     assert done.code == (2 if name == "rolled-back" else 0), done.output
     (file,) = tmp_path.glob("stage/artifacts/*/result.json")
     result = {**json.loads(file.read_text()), "started": None, "seconds": None}
     preflight = ("_host_info", "_cluster_plan", "_credentials_plan")
     calls = [
-        {call["module"]: call["args"], **call["seen"]}
+        {
+            "function" if call["module"] in FUNCTIONS else "module": call["module"],
+            "with": stable(call["args"]),
+            **({"seen": call["seen"]} if call["seen"] else {}),
+        }
         for call in done.calls
         if not call["module"].endswith(preflight)
     ]
@@ -167,8 +209,9 @@ def test_new_images_or_values_take_one_call_to_begin_and_one_to_act(tmp_path, co
     done = release(tmp_path, *command, "-vvv", compared=compared)
     assert done.code == 0, done.output
     assert modules_run(done.output) == ["_release_begin", "_release_act", "_release_finish"]
-    assert [call["args"]["state"] for call in done.of("_stack_lock")] == ["tried", "released"]
-    (deployed,) = done.of("docker_stack")
+    assert done.order(TRY_LOCK, "_stack_lock") == [TRY_LOCK, "_stack_lock"]
+    assert done.of("_stack_lock")[0]["args"]["state"] == "released"
+    (deployed,) = done.deployments
     assert deployed["seen"]["compose"] == ["0o600", PLAN["text"]]
 
 
@@ -181,22 +224,25 @@ def test_no_verbosity_prints_the_values_of_a_failed_release(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "tried", [{"others": ["bob"]}, {"fingerprint": "b"}], ids=["held", "newer"]
+    "tried",
+    [{TRY_LOCK: [({}, {"is_free": False})]}, {FINGERPRINT: [({}, {"fingerprint": "b"})]}],
+    ids=["held", "newer"],
 )
 def test_a_release_after_another_run_plans_from_the_locked_state(tmp_path, tried):
     newer = {**RUNNING, "versions": {"web": 9}}
-    lock = {f"{OURS}._stack_lock": [({"state": "tried"}, tried), ({}, newer)]}
+    lock = {**tried, f"{OURS}._stack_lock": [({}, newer)]}
     done = release(tmp_path, *UPDATE, compared=EDIT, more=lock)
     assert done.code == 0, done.output
-    order = ["_stack_lock", "_stack_lock", "_image_info", "docker_stack"]
+    order = [TRY_LOCK, "_stack_lock", LOOK_UP, DEPLOY]
     assert done.order(*order) == [*order, "_stack_lock"]
     assert done.of("stack_verdict")[0]["args"]["before"] == {"web": 9}
 
 
 def test_a_manager_without_the_login_logs_in_before_a_rollback(tmp_path):
-    done = release(tmp_path, "rollback.yml", "-e", "release=1", compared=EDIT, more=LOGIN)
+    no_login = {IS_LOGGED_IN: [({}, {"is_stored": False})]}
+    done = release(tmp_path, "rollback.yml", "-e", "release=1", compared=EDIT, more=no_login)
     assert done.code == 0, done.output
-    assert done.order("docker_login", "docker_stack") == ["docker_login", "docker_stack"]
+    assert done.order("docker_login", DEPLOY, "docker_stack") == ["docker_login", DEPLOY]
 
 
 def test_a_file_that_cannot_be_written_fails_without_a_record_or_a_rollback(tmp_path):
@@ -204,7 +250,7 @@ def test_a_file_that_cannot_be_written_fails_without_a_record_or_a_rollback(tmp_
     done = release(tmp_path, *UPDATE, compared=EDIT)
     assert done.code == 2, done.output
     assert "cannot be written" in done.output
-    assert done.order("docker_stack", "stack_verdict", "_stack_release") == ["_stack_release"]
+    assert done.order(*WORK) == [COMPARE]
 
 
 @pytest.mark.extended
@@ -212,7 +258,7 @@ def test_the_tag_images_looks_the_images_up_and_deploys_nothing(tmp_path):
     preflight = {**AS_SITE[0], "vars": {**AS_SITE[0]["vars"], "preflight_parts": ["images"]}}
     done = release(tmp_path, [preflight, AS_SITE[1]], "--tags=images", "-e", "tag=2")
     assert done.code == 0, done.output
-    assert done.order("_image_info", "_stack_release", "docker_stack") == ["_image_info"]
+    assert done.order(LOOK_UP, "_image_info", READ, *WORK) == [LOOK_UP]
 
 
 @pytest.mark.extended
@@ -285,7 +331,7 @@ def test_no_variable_overrides_the_resolved_configuration(tmp_path):
     inventory = {"stack_before": ["web"], "stack_who": "ann for {{ stack_images | first }}"}
     done = release(tmp_path, playbook, "-e", extra, files=files, **inventory)
     assert done.code == 0, done.output
-    compared, recorded = (call["args"] for call in done.of("_stack_release"))
+    compared, recorded = (call["args"] for call in done.of(COMPARE, RECORD))
     assert (compared["serial"], compared["recreate"], compared["jobs"]) == (0, [], [])
     assert recorded["who"] == "ann for web"
     assert done.of("stack_verdict")[0]["args"]["timeout"] == 77
@@ -300,7 +346,7 @@ def test_the_copies_of_volume_keep_reach_its_release(tmp_path):
     kept = {"service": "", "services": ["web"], "copies": [{"volume": "shop_data"}]}
     done = release(tmp_path, "rolling_update.yml", stack_kept=kept)
     assert "Keep data | Find the node of each volume" in done.output, done.output
-    assert not done.of("docker_stack")  # the stand-ins have no such copy, so the release ends there
+    assert not done.deployments  # the stand-ins have no such copy, so the release ends there
 
 
 @pytest.mark.extended
@@ -310,12 +356,10 @@ def test_the_lint_plans_with_images_that_have_no_digest_yet(tmp_path):
     del files["definition.yml"]
     done = release(tmp_path, "lint.yml", "-e", f"render={rendered}", files=files)
     assert done.code == 0, done.output
-    _running, compared = done.of("_stack_release")
+    _running, compared = done.of("_stack_release", COMPARE, RECORD)
     services = yaml.safe_load(compared["args"]["compose_text"])["services"]
     assert services["api"]["image"] == "registry.swarm.internal:5443/shop/api:1"
-    assert done.order("_image_info", "_stack_lint", "docker_stack") == [
-        "_image_info",
-        "_stack_lint",
-    ]
-    assert [image["tag"] for image in done.of("_stack_lint")[0]["args"]["images"]] == ["2"]
+    steps = (LOOK_UP, "_image_info", LINT, DEPLOY, "docker_stack")
+    assert done.order(*steps) == ["_image_info", LINT]
+    assert [image["tag"] for image in done.of(LINT)[0]["args"]["images"]] == ["2"]
     assert rendered.read_text().endswith(f"\n{PLAN['text']}")  # after the header

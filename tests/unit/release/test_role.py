@@ -13,6 +13,20 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.keep_mo
     Part,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.keep_plan import transfers
+from tests.unit.function_stand_ins import (
+    COMPARE,
+    CREATE,
+    DEPLOY,
+    IS_LOGGED_IN,
+    LINT,
+    LOOK_UP,
+    OUTAGE,
+    PRUNE,
+    READ,
+    RECORD,
+    REMOVE,
+    WAIT,
+)
 from tests.unit.stand_ins import OURS, Answers, Played, Stage, role
 
 PLAN = {
@@ -47,25 +61,32 @@ SERVICE = dict.fromkeys(
     ("verdict", "running", "desired", "image", "seconds", "message", "last_error")
 )
 SMOKE = {"addresses": ["192.0.2.1"], "port": 80, "checks": [{"path": "/"}]}
-WORK = ("docker_stack", "stack_verdict", "_http_smoke", "_stack_release")
+WORK = (COMPARE, DEPLOY, "docker_stack", "stack_verdict", "_http_smoke", RECORD, "_stack_release")
+# The functions' answers in a good release.
+INSIDE: Answers = {
+    COMPARE: [({}, PLAN)],
+    READ: [({"release": 1}, LAST)],
+    LINT: [({}, {"errors": [], "findings": [], "room": [], "summary": "ok"})],
+    LOOK_UP: [({}, {"images": []})],
+    IS_LOGGED_IN: [({}, {"is_stored": False})],
+    WAIT: [({}, GOOD)],
+    RECORD: [({}, {"number": 2, "retired": []})],
+    **{name: [({}, {})] for name in (OUTAGE, CREATE, DEPLOY, REMOVE, PRUNE)},
+}
 # Where the first good release is put back: it is read, handed over and judged.
 PUT_BACK = ["_stack_release", "docker_stack", "stack_verdict"]
 
 
 def released(tmp_path: Path, answers: Answers | None = None, **given: Any) -> Played:
-    """A run of the role; the plan is the first question of stack_release."""
+    """A run of the role; `plan` changes the answer of its comparison."""
     (tmp_path / "compose.yml.j2").write_text("services: {web: {image: 'web:2'}}\n")
     plan = {**PLAN, **given.pop("plan", {})}
     hosts = given.pop("hosts", None)
     usual: Answers = {
-        "monsterstack.swarm._stack_release": [
-            ({"state": "recorded"}, {"number": 2}),
-            ({"release": 1}, LAST),
-            ({}, plan),
-        ],
-        "monsterstack.swarm._stack_lint": [({}, {"errors": [], "findings": [], "room": []})],
+        **INSIDE,
+        COMPARE: [({}, plan)],
+        "monsterstack.swarm._stack_release": [({"release": 1}, LAST), ({"state": "labelled"}, {})],
         "monsterstack.swarm.stack_verdict": [({}, GOOD)],
-        "monsterstack.swarm._stack_secrets": [({}, {})],
         "monsterstack.swarm._http_smoke": [({}, {"results": []})],
         "monsterstack.swarm._availability_probe": [({}, {"verdict": "good", "why": "seen"})],
         "monsterstack.swarm._job_absent": [({}, {"lines": []})],
@@ -100,17 +121,16 @@ def written(tmp_path: Path) -> list[dict[str, Any]]:
 
 def recorded(done: Played) -> list[str]:
     """The verdicts that were written down."""
-    return [c["args"]["verdict"] for c in done.of("_stack_release") if "verdict" in c["args"]]
+    return [call["args"]["verdict"] for call in done.of(RECORD)]
 
 
 def test_a_good_release_is_recorded_before_old_services_are_removed(tmp_path: Path) -> None:
     done = released(tmp_path)
     assert done.code == 0, done.output
     # A visitor's answer comes before the record; what the release takes out goes at the end.
-    expected = ["_stack_release", "docker_stack", "stack_verdict", "_http_smoke", "_stack_release"]
-    assert done.order(*WORK, "docker_swarm_service") == [*expected, "docker_swarm_service"]
-    (gone,) = done.of("docker_swarm_service")
-    assert (gone["args"]["name"], gone["args"]["state"]) == ("shop_old", "absent")
+    expected = [COMPARE, "docker_stack", "stack_verdict", "_http_smoke", RECORD]
+    assert done.order(*WORK, REMOVE, "docker_swarm_service") == [*expected, REMOVE]
+    assert done.of(REMOVE)[0]["args"] == {"name": "shop_old"}
     assert recorded(done) == ["converged"]
     judged = done.of("stack_verdict")[0]["args"]
     assert judged.get("services") == ["web"], "what is taken out is not judged"
@@ -148,7 +168,7 @@ def test_an_unchanged_stack_is_evaluated_without_a_module_call(tmp_path: Path) -
     running = {"current": {"number": 1, "tag": "1"}, "secrets": [], "standing": standing}
     done = released(tmp_path, file="judge.yml", stack_running=running, stack_smoke={})
     assert done.code == 0, done.output
-    assert not done.of("_stack_release")
+    assert not done.of(COMPARE, READ, RECORD, "_stack_release")
     assert [(one["number"], one["verdict"]) for one in written(tmp_path)] == [(1, "converged")]
     assert "skipped=0" in done.output
 
@@ -164,7 +184,7 @@ STEP = {
 }
 JOB = {**STEP, "services": ["migrate"], "job": True, "seconds": 3600, "text": "{migrate}"}
 LOG = ["migrate: converged, 1/1", "    migrate | 3 tables made"]
-HANDED = ("_job_absent", "docker_swarm_service", "docker_stack", "stack_verdict", "_stack_release")
+HANDED = (*WORK, WAIT, REMOVE, "_job_absent", "docker_swarm_service")
 
 
 @pytest.mark.parametrize("failing", ["", "migrate"])
@@ -172,26 +192,22 @@ HANDED = ("_job_absent", "docker_swarm_service", "docker_stack", "stack_verdict"
 def test_services_are_updated_only_after_their_job_succeeds(tmp_path: Path, failing: str) -> None:
     log: dict[str, Any] = {"verdict": "converged", "report": LOG, "services": {"migrate": SERVICE}}
     if failing:
-        log |= {"failed": True, "msg": "the stack shop is failed"}
-    answers: Answers = {
-        "community.docker.docker_swarm_service": [({"state": "absent"}, {})],
-        "monsterstack.swarm.stack_verdict": [({"logs": True}, log), ({}, GOOD)],
-    }
+        log |= {"verdict": "failed", "summary": ["the stack shop is failed"]}
+    answers: Answers = {WAIT: [({"job": True}, log), ({}, GOOD)]}
     plan = {"steps": [STEP, JOB], "text": '{"services": {"web": {}}}'}
     done = released(tmp_path, answers, plan=plan, stack_before=["migrate"])
     assert done.code == (2 if failing else 0), done.output
-    removed, (handed, judged) = "docker_swarm_service", ("docker_stack", "stack_verdict")
-    before = ["_stack_release", handed, judged, handed, judged, removed]
-    after = [handed, judged, "_stack_release", removed]
+    before = [COMPARE, DEPLOY, WAIT, DEPLOY, WAIT, REMOVE]
+    after = ["docker_stack", "stack_verdict", "_http_smoke", RECORD, REMOVE]
     assert done.order(*HANDED) == before + ([] if failing else after)
-    texts = [call["seen"]["compose"][1] for call in done.of("docker_stack")]
+    texts = [call["seen"]["compose"][1] for call in done.deployments]
     assert texts[:2] == ["{db}", "{migrate}"]
     assert texts[2:] == ([] if failing else [plan["text"]])
-    modes = [call["seen"]["compose"][0] for call in done.of("docker_stack")]
+    modes = [call["seen"]["compose"][0] for call in done.deployments]
     assert modes == ["pipe", "pipe", *([] if failing else ["0o600"])]
     left = [file.name for file in tmp_path.glob("stacks/shop/*")]
     assert left == ([] if failing else ["compose.yml"])
-    assert int(done.of("stack_verdict")[1]["args"]["timeout"]) == 3600
+    assert int(done.of(WAIT)[1]["args"]["timeout"]) == 3600
     assert "migrate | 3 tables made" in done.output
     (release,) = written(tmp_path)
     ending = ("failed", None) if failing else ("converged", 2)
@@ -207,15 +223,16 @@ def test_services_are_updated_only_after_their_job_succeeds(tmp_path: Path, fail
 @pytest.mark.extended
 def test_an_edit_runs_its_job_in_the_call_that_deploys(tmp_path: Path, verdict: str) -> None:
     job = {"verdict": verdict, "report": LOG, "services": {"migrate": SERVICE}}
-    waits = [({"logs": True}, job), ({"logs": False}, {**GOOD, "services": {"db": SERVICE}})]
+    waits = [({"job": True}, job), ({"job": False}, {**GOOD, "services": {"db": SERVICE}})]
     edit = {"action": "changed", "reasons": ["image"], "changes": []}
     plan = {"steps": [STEP, JOB], "plan": {"web": edit}}
-    done = released(tmp_path, {f"{OURS}.stack_verdict": [*waits, ({}, GOOD)]}, plan=plan)
+    done = released(tmp_path, {WAIT: waits}, plan=plan)
     is_good = verdict == "converged"
     assert done.code == (0 if is_good else 2), done.output
     assert "Prepare |" not in done.output
-    texts = [call["seen"]["compose"][1] for call in done.of("docker_stack")]
+    texts = [call["seen"]["compose"][1] for call in done.deployments]
     assert texts == ["{db}", "{migrate}", *[PLAN["text"]] * is_good]
+    assert not done.of("docker_stack")
     assert (tmp_path / "stacks/shop/compose.yml").exists() == is_good
     assert "migrate | 3 tables made" in done.output
     assert ("the job migrate did not complete" in done.output) != is_good
@@ -243,20 +260,21 @@ def test_kept_data_is_copied_after_the_stop_and_before_the_job(tmp_path: Path) -
     assert (keeping[1]["services"], keeping[3]["merges"][0]["order"]) == (["web"], merge.order)
     copying = [call["args"]["state"] for call in done.of("_volume_copy")]
     assert copying == ["measured", "served", "copied", "completed", "cleaned", "cleaned"]
-    assert done.order("_volume_keep", "docker_stack") == ["_volume_keep"] * 5 + ["docker_stack"] * 2
+    deployments = [DEPLOY, "docker_stack"]
+    assert done.order("_volume_keep", *deployments) == ["_volume_keep"] * 5 + deployments
 
 
 @pytest.mark.extended
 def test_a_failed_job_rolls_back_the_services_updated_before_it(tmp_path: Path) -> None:
-    bad = {"failed": True, "msg": "no", "report": LOG, "services": {"migrate": SERVICE}}
-    answers: Answers = {"monsterstack.swarm.stack_verdict": [({"logs": True}, bad), ({}, GOOD)]}
+    bad = {"verdict": "failed", "report": LOG, "services": {"migrate": SERVICE}}
+    answers: Answers = {WAIT: [({"job": True}, bad), ({}, GOOD)]}
     only_waits = {**STEP, "services": ["cache"], "text": ""}
     steps = [only_waits, {**STEP, "changed": ["db"]}, {**JOB, "changed": ["db"]}]
     done = released(tmp_path, answers, plan={"steps": steps})
     assert done.code == 2, done.output
-    texts = [call["seen"]["compose"][1] for call in done.of("docker_stack")]
+    texts = [call["seen"]["compose"][1] for call in done.deployments]
     assert texts == ["{db}", "{migrate}", LAST["handed_over"]]
-    assert done.order(*HANDED)[-4:] == ["docker_swarm_service", *PUT_BACK]
+    assert done.order(*HANDED)[-4:] == [REMOVE, *PUT_BACK]
     (release,) = written(tmp_path)
     assert (release["verdict"], release["put_back"]["number"]) == ("failed", 1)
 
@@ -266,7 +284,7 @@ def test_redeploying_a_recorded_release_skips_its_jobs(tmp_path: Path) -> None:
     """They are no part of what is recorded, so its file has no such service."""
     done = released(tmp_path, stack_before=["migrate", "web"], stack_recorded=1)
     assert done.code == 0, done.output
-    assert done.of("_stack_release")[1]["args"]["jobs"] == ["web"]
+    assert done.of(COMPARE)[0]["args"]["jobs"] == ["web"]
 
 
 BAD = {**GOOD, "verdict": "failed"}
@@ -319,7 +337,7 @@ def test_hooks_run_around_a_release_and_a_failed_hook_fails_the_run(
         assert (
             f"The hook '{failing}' of the stack shop failed ({hooks[failing]}, Tell)" in done.output
         )
-    assert bool(done.of("docker_stack")) == (failing != "before")
+    assert bool(done.deployments) == (failing != "before")
 
 
 @pytest.mark.extended
@@ -339,7 +357,7 @@ def test_a_release_that_swarm_rejects_is_recorded_and_rolled_back(tmp_path: Path
     refusal = {"failed": True, "rc": 1, "msg": "docker stack deploy failed", "stderr": REFUSED}
     done = released(tmp_path, {"community.docker.docker_stack": [({}, refusal), ({}, {})]})
     assert done.code == 2, done.output
-    expected = ["_stack_release", "docker_stack", "stack_verdict", "_stack_release", *PUT_BACK]
+    expected = [COMPARE, "docker_stack", "stack_verdict", RECORD, *PUT_BACK]
     assert done.order(*WORK) == expected
     assert recorded(done) == ["failed"]
     assert int(done.of("stack_verdict")[0]["args"]["timeout"]) == 0
@@ -402,7 +420,7 @@ def test_a_failed_smoke_test_rolls_back(tmp_path: Path) -> None:
     wrong = {"failed": True, "wrong": True, "msg": "n1: status 500", "findings": ["n1: status 500"]}
     done = released(tmp_path, {"monsterstack.swarm._http_smoke": [({}, wrong)]})
     assert done.code == 2, done.output
-    expected = ["_stack_release", "docker_stack", "stack_verdict", "_http_smoke", "_stack_release"]
+    expected = [COMPARE, "docker_stack", "stack_verdict", "_http_smoke", RECORD]
     assert done.order(*WORK) == [*expected, *PUT_BACK]
     assert recorded(done) == ["failed"]
     assert "Rolled back to release 1" in done.output
@@ -431,7 +449,7 @@ def test_finished_jobs_are_not_deployed_again(tmp_path: Path) -> None:
     bad = {**GOOD, "verdict": "failed"}
     answers: Answers = {"monsterstack.swarm.stack_verdict": [({}, bad)]}
     done = released(tmp_path, answers, plan={"handed_over": without})
-    texts = [call["seen"]["compose"][1] for call in done.of("docker_stack")]
+    texts = [call["seen"]["compose"][1] for call in done.deployments]
     assert texts == [without, LAST["handed_over"]]
 
 
@@ -499,7 +517,8 @@ def test_a_rollback_removes_services_created_by_an_interrupted_run(tmp_path: Pat
     answers: Answers = {"monsterstack.swarm.stack_verdict": [({}, bad)]}
     worker = {"services": ["web", "worker"], "plan": {"worker": {"action": "changed"}}}
     done = released(tmp_path, answers, plan=worker)
-    assert [call["args"]["name"] for call in done.of("docker_swarm_service")] == ["shop_worker"]
+    removed = done.of("docker_swarm_service", REMOVE)
+    assert [call["args"]["name"] for call in removed] == ["shop_worker"]
 
 
 @pytest.mark.extended
@@ -509,7 +528,7 @@ def test_a_run_that_must_keep_images_rejects_an_image_change(tmp_path: Path) -> 
     done = released(tmp_path, plan={"plan": {"web": change}}, stack_keep_images=True)
     assert done.code == 2, done.output
     assert "web: what runs is not the image that the stack's files" in " ".join(done.output.split())
-    assert not done.of("docker_stack")
+    assert not done.deployments
 
 
 @pytest.mark.extended
@@ -518,9 +537,9 @@ def test_an_image_that_was_set_by_hand_is_replaced(tmp_path: Path) -> None:
     change = {"action": "changed", "reasons": ["image", "drift"], "changes": [], "unjudged": True}
     done = released(tmp_path, plan={"plan": {"web": change}})
     assert done.code == 0, done.output
-    asked = [call["args"].get("state") for call in done.of("_stack_release")]
-    assert asked == ["read", "labelled", "recorded"]
-    assert done.of("_stack_release")[1]["args"]["services"] == ["web"]
+    assert done.order(COMPARE, "_stack_release", RECORD) == [COMPARE, "_stack_release", RECORD]
+    labelled = done.of("_stack_release")[0]["args"]
+    assert (labelled["state"], labelled["services"]) == ("labelled", ["web"])
 
 
 @pytest.mark.extended
@@ -536,20 +555,15 @@ def test_redeploying_a_recorded_release_keeps_the_current_replicas(tmp_path: Pat
         stack_running={"current": {"number": 2}, "secrets": [], "versions": {}, "running": running},
     )
     # Somebody set api to 12 by hand since scale.yml said 6.
-    asked = done.of("_stack_release")[0]["args"]["replicas"]
+    asked = done.of(READ)[0]["args"]["replicas"]
     assert asked == {"web": 10, "api": 12, "gone": 3}
 
 
 @pytest.mark.extended
 def test_recording_a_release_is_retried_during_a_leader_election(tmp_path: Path) -> None:
     """The record must be written, or the next site.yml would revert a converged release."""
-    answers: Answers = {
-        "monsterstack.swarm._stack_release": [
-            ({"state": "recorded"}, {"failed": True, "msg": "The swarm does not have a leader."}),
-            ({"state": "recorded"}, {"number": 2}),
-            ({}, PLAN),
-        ]
-    }
+    no_leader = {"raises": "The swarm does not have a leader."}
+    answers: Answers = {RECORD: [({}, no_leader), ({}, {"number": 2})]}
     done = released(tmp_path, answers)
     assert done.code == 0, done.output
     assert recorded(done) == ["converged", "converged"]

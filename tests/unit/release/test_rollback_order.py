@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.unit.release.test_role import LAST, PLAN, PUT_BACK, REFUSED, WORK, released
+from tests.unit.release.test_role import LAST, PUT_BACK, REFUSED, WORK, released
 
 FIRST = {"text": '{"services": {"app": {"image": "app:1"}}}\n', "services": ["app"], "seconds": 99}
 
@@ -12,11 +12,7 @@ def test_the_upstreams_have_their_verdict_before_the_whole_release_is_deployed(t
     refusal = {"failed": True, "rc": 1, "msg": "docker stack deploy failed", "stderr": REFUSED}
     answers = {
         "community.docker.docker_stack": [({}, refusal), ({}, {})],
-        "monsterstack.swarm._stack_release": [
-            ({"state": "recorded"}, {"number": 2}),
-            ({"release": 1}, {**LAST, "first": FIRST}),
-            ({}, PLAN),
-        ],
+        "monsterstack.swarm._stack_release": [({"release": 1}, {**LAST, "first": FIRST})],
     }
     done = released(tmp_path, answers)
     assert done.order(*WORK)[-5:] == [*PUT_BACK, "docker_stack", "stack_verdict"], done.output

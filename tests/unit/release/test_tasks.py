@@ -8,7 +8,9 @@ from typing import Any
 import pytest
 import yaml
 
+from tests.unit.function_stand_ins import READ
 from tests.unit.playing import PROJECT, ansible_playbook
+from tests.unit.release.test_role import INSIDE
 from tests.unit.stand_ins import OURS, Answers, Stage
 
 Task = dict[str, Any]
@@ -63,7 +65,8 @@ def test_a_rollback_selects_its_release_under_the_stacks_lock(
         f"{OURS}._stack_lock": [({}, running)],
         "community.docker.docker_login": [({}, {})],
         "community.docker.docker_stack": [({}, {})],
-        f"{OURS}._stack_release": [({}, {"failed": True, "msg": "enough"})],
+        **INSIDE,
+        READ: [({}, {"raises": "enough"})],
     }
     hosts = {"m1": {"ansible_host": "192.0.2.1"}}
     done = Stage(tmp_path / "stage", answers).play(

@@ -23,6 +23,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile impor
     plain_stacks,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
+from tests.unit.function_stand_ins import COMPARE, LOOK_UP
 from tests.unit.records.test_source import git
 from tests.unit.release import test_recordings as recordings
 from tests.unit.scaffold.test_addition import rendered, run
@@ -196,8 +197,8 @@ def test_a_promotion_takes_the_digest_and_the_commit_without_a_build(tmp_path, m
     done = recordings.release(tmp_path, "rolling_update.yml", "-e", "images_from=try", files=files)
     assert done.code == 0, done.output
     assert done.of("_host_info")[0]["args"]["releases"] == ["shop", "try"]
-    assert THEIRS["web"] in json.dumps(done.of("_stack_release")[0])
-    assert not done.of("_image_info")
+    assert THEIRS["web"] in json.dumps(done.of(COMPARE)[0])
+    assert not done.of(LOOK_UP, "_image_info")
     assert [call["args"]["source"] for call in done.calls if "source" in call["args"]] == [
         built_from
     ]
