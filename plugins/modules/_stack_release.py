@@ -28,19 +28,13 @@ options:
         C(com.docker.stack.image). Docker's client compares the file with that label, and keeps an
         image that somebody has set by hand since. An update that Swarm had paused goes on by it, so
         deploy at once. Jobs are removed instead, as any update would start them.
-      - V(admitted) fails if a pipeline with a higher number than O(pipeline) has released the
-        stack. It changes nothing.
-      - V(marked) stores O(pipeline) as the newest pipeline that has released the stack.
       - V(restored) records O(release) again after a rollback with C(newer_images).
     type: str
-    choices: [read, recorded, labelled, admitted, marked, restored]
+    choices: [read, recorded, labelled, restored]
     default: read
   gate_before:
     description: With O(release), whether the site was private before a release that has failed.
     type: dict
-  pipeline:
-    description: The number of a CI pipeline, for V(admitted) and V(marked).
-    type: int
   compose:
     description:
       - The compose file as C(docker stack config) normalises it, parsed.
@@ -155,12 +149,11 @@ from ..module_utils.engine import envelope
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.transient import retried
 from ..module_utils.images import data_images
-from ..module_utils.records import pipelines
 from ..module_utils.records import store as records
 from ..module_utils.release import staging
 from ..module_utils.stackfile.compose_values import ComposeError
 
-STATES = ["read", "recorded", "labelled", "admitted", "marked", "restored"]
+STATES = ["read", "recorded", "labelled", "restored"]
 
 
 def work(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
@@ -173,12 +166,6 @@ def work(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         return retried(lambda: data_images.record_rollback(engine, params, dry))
     if state == "labelled":
         return {"changed": retried(lambda: staging.relabel(engine, stack, params["services"], dry))}
-    if state == "marked":
-        return {"changed": retried(lambda: pipelines.mark(engine, stack, params["pipeline"], dry))}
-    if state == "admitted":
-        if why := pipelines.outdated(engine, stack, params["pipeline"]):
-            module.fail_json(msg=why)
-        return {"changed": False}
     if params["release"] is not None and params["compose_text"] is None:
         # A rollback must get through a leader election; a report must not wait for one.
         return {"changed": False, **retried(lambda: comparison.read(engine, params))}
@@ -200,7 +187,6 @@ def main() -> None:
             "recreate": {"type": "list", "elements": "str", "default": []},
             "release": {"type": "int"},
             "gate_before": {"type": "dict"},
-            "pipeline": {"type": "int"},
             "secret_names": {"type": "dict", "default": {}, "no_log": False},
             "replicas": {"type": "dict", "default": {}},
             "before": {"type": "dict", "default": {}},
@@ -218,11 +204,7 @@ def main() -> None:
             **ENGINE_OPTIONS,
         },
         mutually_exclusive=[("compose", "compose_text")],
-        required_if=[
-            ("state", "admitted", ["pipeline"]),
-            ("state", "marked", ["pipeline"]),
-            ("state", "restored", ["release"]),
-        ],
+        required_if=[("state", "restored", ["release"])],
         supports_check_mode=True,
     )
     try:
