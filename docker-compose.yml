@@ -8,7 +8,7 @@ services:
     build:
       context: app
       args: &build
-        PYTHON_IMAGE: ${PYTHON_IMAGE:-docker.io/library/python:3.14-slim}
+        PYTHON_IMAGE: ${PYTHON_IMAGE:-docker.io/library/python:3.15-slim}
         VERSION: ${VERSION:-dev}
     environment:
       CONTEXT: DEV  # a fixed salt for the ids, so no secrets are needed
@@ -33,7 +33,7 @@ services:
     <<: *confined
 
   redis:
-    image: ${REDIS_IMAGE:-docker.io/library/redis:8.2}
+    image: ${REDIS_IMAGE:-docker.io/library/redis:8.12}
     command: redis-server --save "" --maxmemory 64mb --maxmemory-policy volatile-lru --protected-mode no
     user: redis
     healthcheck:

@@ -38,7 +38,7 @@ variables:
   RELEASE: "$[[ inputs.rollback ]]"
 
 default:
-  image: python:3.14
+  image: python:3.15
   cache:
     key: pip
     paths: [.cache/pip]

@@ -6,7 +6,7 @@ services:
     build:
       context: app
       args:
-        PYTHON_IMAGE: ${PYTHON_IMAGE:-docker.io/library/python:3.14-slim}
+        PYTHON_IMAGE: ${PYTHON_IMAGE:-docker.io/library/python:3.15-slim}
     environment:
       VERSION: ${RELEASE_TAG:-dev}
     ports: ["8000:8000"]

@@ -19,15 +19,15 @@ OWN = "monsterstack-lab"  # the first part of the names of images that the lab m
 INCOMPLETE = re.compile(r"does not provide (any|the specified) platform|content digest .*not found")
 # What the mirror serves under each name: the image that the stacks and roles take by default.
 UPSTREAM = {
-    "debian-python:3.13": "docker.io/library/python:3.14-slim",
-    "debian-redis:8.0": "docker.io/library/redis:8.2",
+    "debian-python:3.13": "docker.io/library/python:3.15-slim",
+    "debian-redis:8.0": "docker.io/library/redis:8.12",
     "debian-registry:2.8": "docker.io/library/registry:3",
-    "traefik:3.7": "docker.io/library/traefik:v3.7",
-    "debian-haproxy:3.0": "docker.io/library/haproxy:3.2-alpine",
-    "debian-prometheus:2.53": "docker.io/prom/prometheus:v3.13.4",
-    "debian-alertmanager:0.28": "docker.io/prom/alertmanager:v0.34.1",
-    "debian-node-exporter:1.9": "docker.io/prom/node-exporter:v1.12.1",
-    "debian-cadvisor:0.38": "ghcr.io/google/cadvisor:v0.60.5",
+    "traefik:3.7": "docker.io/library/traefik:v3.8",
+    "debian-haproxy:3.0": "docker.io/library/haproxy:3.4-alpine",
+    "debian-prometheus:2.53": "docker.io/prom/prometheus:v3.13.7",
+    "debian-alertmanager:0.28": "docker.io/prom/alertmanager:v0.35.1",
+    "debian-node-exporter:1.9": "docker.io/prom/node-exporter:v1.13.1",
+    "debian-cadvisor:0.38": "ghcr.io/google/cadvisor:v0.62.0",
     "library/redis:7-alpine": "docker.io/library/redis:7-alpine",
     "amouat/dnmonster:1.0": "docker.io/amouat/dnmonster:1.0",
 }

@@ -12,11 +12,11 @@ stack_definition:
     frontend: {context: app, repository: monsterstack/frontend}
     imagebackend: {context: imagebackend, repository: monsterstack/imagebackend}
   build_args:
-    PYTHON_IMAGE: docker.io/library/python:3.14-slim
+    PYTHON_IMAGE: docker.io/library/python:3.15-slim
 
   # Images that others build: pinned to a digest at the first deploy and whenever the name changes.
   images:
-    redis: docker.io/library/redis:8.2
+    redis: docker.io/library/redis:8.12
   # A stack that runs an earlier default keeps it until rolling_update.yml runs with -e pull=true.
 
   # Made once on the controller, in the credentials folder, unless the inventory gives them.

@@ -157,7 +157,11 @@ def test_the_demos_images_are_the_stacks_own_defaults():
                 continue
             defaults = (PROJECT / "stacks" / name.removesuffix("_env") / ".env").read_text()
             for key, reference in re.findall(r"'(\w+)': '{{ lab_mirror }}/(.*?)'", str(value)):
-                assert f"{key}={images.UPSTREAM[reference]}\n" in defaults
+                image = images.UPSTREAM[reference]
+                if (name, key) == ("edge_env", "PYTHON_IMAGE"):  # its DNS plugin holds it back
+                    held = (PROJECT / ".python-version").read_text().strip()
+                    image = re.sub(r":[\d.]+", f":{held}", image)
+                assert f"{key}={image}\n" in defaults
                 checked += 1
     assert checked
     definition = (PROJECT / "stacks/monsterstack/definition.yml").read_text()

@@ -73,7 +73,7 @@ PRODUCTS = (
     Product(
         "Redis",
         ("redis", "library/redis"),
-        "8.2",
+        "8.12",
         (
             Span((0, 0), (6, 0), date(2024, 7, 29)),
             Span((7, 0), (7, 0), date(2024, 7, 29)),
@@ -84,13 +84,13 @@ PRODUCTS = (
     Product(
         "Traefik",
         ("traefik", "library/traefik"),
-        "3.7",
+        "3.8",
         (Span((0, 0), (2, 10), date(2024, 2, 12)), Span((3, 0), (3, 6), date(2026, 8, 16))),
     ),
     Product(
         "HAProxy",
         ("haproxy", "library/haproxy"),
-        "3.2",
+        "3.4",
         (Span((3, 1), (3, 1), date(2026, 1, 1)), Span((3, 2), (3, 2), date(2030, 4, 1))),
     ),
     # Version 2 has had no release since 3.0.0.

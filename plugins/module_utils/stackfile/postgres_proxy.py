@@ -13,7 +13,7 @@ MEMBER = "postgres_member"
 ETCD = "postgres_etcd"
 PROXY = "postgres-proxy"  # the service, and the key of the network to it
 MEMBERS_NETWORK = "postgres-members"  # the key of the shared network
-PROXY_IMAGE = "docker.io/library/haproxy:3.2-alpine"
+PROXY_IMAGE = "docker.io/library/haproxy:3.4-alpine"
 PORT = 5432
 
 # The backend `names` only resolves names for PROXY_SCRIPT, which sets the one real server.

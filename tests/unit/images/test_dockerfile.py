@@ -69,7 +69,7 @@ def test_a_from_without_an_image_is_rejected() -> None:
 @pytest.mark.parametrize("folder", ["app", "imagebackend"])
 def test_the_demo_dockerfiles_have_the_expected_base_and_arguments(folder: str) -> None:
     found = read((Path(__file__).parents[3] / folder / "Dockerfile").read_text(), {})
-    assert found.bases == ("docker.io/library/python:3.14-slim",)
+    assert found.bases == ("docker.io/library/python:3.15-slim",)
     assert found.arguments == ("PYTHON_IMAGE", "VERSION")
 
 

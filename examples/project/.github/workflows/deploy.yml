@@ -41,14 +41,14 @@ jobs:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-python@v6
-        with: {python-version: "3.14", cache: pip}
+      - uses: actions/setup-python@v7
+        with: {python-version: "3.15", cache: pip}
       - run: ci/install
       - name: Lint
         run: ci/lint
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: always()
         with: {name: check, path: artifacts/, overwrite: true}
 
@@ -62,10 +62,10 @@ jobs:
       name: production
       url: https://${{ env.DOMAIN }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-python@v6
-        with: {python-version: "3.14", cache: pip}
+      - uses: actions/setup-python@v7
+        with: {python-version: "3.15", cache: pip}
       - run: ci/install
       # A manager builds the images. It pushes to GHCR with this job's token, which it does not keep.
       - name: Build and push
@@ -80,7 +80,7 @@ jobs:
         env:
           SSH_PRIVATE_KEY: ${{ secrets.SSH_PRIVATE_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: always()
         with: {name: release, path: artifacts/, overwrite: true}
 
@@ -96,17 +96,17 @@ jobs:
       - name: Validate the release
         run: |
           [[ $RELEASE =~ ^(previous|[0-9]*)$ ]] || { echo 'release: enter "previous" or a release number.' >&2; exit 1; }
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-python@v6
-        with: {python-version: "3.14", cache: pip}
+      - uses: actions/setup-python@v7
+        with: {python-version: "3.15", cache: pip}
       - run: ci/install
       - name: Roll back
         run: ci/playbook rollback -e "release=${RELEASE:-previous}" -e pipeline_number="$GITHUB_RUN_NUMBER" -e lock_wait=900
         env:
           SSH_PRIVATE_KEY: ${{ secrets.SSH_PRIVATE_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: always()
         with: {name: rollback, path: artifacts/, overwrite: true}
 
@@ -119,10 +119,10 @@ jobs:
       PREVIEW_NUMBER: ${{ inputs.preview }}
       PREVIEW_COMMIT: ${{ inputs.commit }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-python@v6
-        with: {python-version: "3.14"}
+      - uses: actions/setup-python@v7
+        with: {python-version: "3.15"}
       - name: Check out the approved commit
         run: ci/previews checkout
         env:
@@ -149,7 +149,7 @@ jobs:
           PREVIEW: shop-pr-${{ inputs.preview }}
           SSH_PRIVATE_KEY: ${{ secrets.SSH_PRIVATE_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: always()
         with: {name: preview, path: artifacts/, overwrite: true}
 
@@ -164,10 +164,10 @@ jobs:
     permissions: {contents: read, pull-requests: read}
     environment: {name: production, deployment: false}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {ref: main, persist-credentials: false}
-      - uses: actions/setup-python@v6
-        with: {python-version: "3.14", cache: pip}
+      - uses: actions/setup-python@v7
+        with: {python-version: "3.15", cache: pip}
       - run: ci/install
       - name: Remove the previews
         run: ci/previews prune
@@ -176,7 +176,7 @@ jobs:
           GITHUB_TOKEN: ${{ github.token }}
           SSH_PRIVATE_KEY: ${{ secrets.SSH_PRIVATE_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: always()
         with: {name: prune-previews, path: artifacts/, overwrite: true}
 
@@ -186,16 +186,16 @@ jobs:
     runs-on: ubuntu-latest
     environment: {name: production, deployment: false}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-python@v6
-        with: {python-version: "3.14", cache: pip}
+      - uses: actions/setup-python@v7
+        with: {python-version: "3.15", cache: pip}
       - run: ci/install
       - name: Check the cluster
         run: ci/doctor
         env:
           SSH_PRIVATE_KEY: ${{ secrets.SSH_PRIVATE_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: always()
         with: {name: doctor, path: artifacts/, overwrite: true}
