@@ -7,6 +7,7 @@ from ansible_collections.monsterstack.swarm.plugins.action._release_summary impo
     with_recount,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.history import given_sha256
+from tests.unit.function_stand_ins import COMPARE
 from tests.unit.release import test_recordings as recordings
 from tests.unit.stand_ins import OURS, Stage, role
 
@@ -39,7 +40,7 @@ def test_the_summary_shows_the_tasks_on_new_nodes(tmp_path, monkeypatch):
         tmp_path / "first", recordings.AS_SITE, files=files, compared=recordings.UNCHANGED
     )
     standing = {**recordings.UNCHANGED, "stands": True, "services": ["web"], "seconds_needed": 1}
-    standing["given_sha256"] = given_sha256(first.of("_stack_release")[0]["args"]["compose_text"])
+    standing["given_sha256"] = given_sha256(first.of(COMPARE)[0]["args"]["compose_text"])
     monkeypatch.setitem(recordings.RUNNING, "standing", standing)
 
     def grown_stage(folder, answers):
