@@ -1,4 +1,4 @@
-ARG PYTHON_IMAGE=docker.io/library/python:3.14-slim
+ARG PYTHON_IMAGE=docker.io/library/python:3.15-slim
 
 FROM ${PYTHON_IMAGE} AS build
 WORKDIR /build

@@ -26,9 +26,9 @@ jobs:
       NO_COLOR: "1"
       SEED: ${{ github.run_number }}  # a runner keeps no cache, so this rotates the samples
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with: {python-version-file: .python-version}
       # The nodes share the runner's kernel, and cannot raise its limits.
       - name: Prepare the kernel
@@ -64,6 +64,6 @@ jobs:
             "${lab[@]}" console "$node" >"artifacts/nodes/$node-console.log" 2>&1 || true
             "${lab[@]}" ssh "$node" sudo journalctl --no-pager >"artifacts/nodes/$node-journal.log" 2>&1 || true
           done
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: always()
         with: {name: newest-docker, path: artifacts/, retention-days: 30}
