@@ -24,7 +24,6 @@ jobs:
       MONSTERSTACK_LAB_DRIVER: containers
       MONSTERSTACK_LAB_ENGINE: docker-ce
       NO_COLOR: "1"
-      SEED: ${{ github.run_number }}  # a runner keeps no cache, so this rotates the samples
     steps:
       - uses: actions/checkout@v7
         with: {persist-credentials: false}

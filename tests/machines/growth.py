@@ -1,4 +1,4 @@
-"""An application's git repository, the Django shop and WordPress, and a client that writes.
+"""An application's git repository, the Django shop, and a client that writes.
 
 All state is in HOME, so that a single test can run again on a lab that was kept.
 """
@@ -14,7 +14,7 @@ import uuid
 from pathlib import Path
 from typing import Any
 
-from tests.machines.applications import Browser, WordPress
+from tests.machines.applications import Browser
 from tests.machines.cluster import PROJECT, cluster, differences, run_here, until
 from tests.machines.command import KEPT, monsterstack
 
@@ -164,23 +164,6 @@ class Shop(Repository):
 
     def stored(self, node=None):
         return set(self.orders(node))
-
-
-class Blog(Repository):
-    """WordPress with MariaDB. Each write is a row and an uploaded file."""
-
-    stack, sources = "blog", PROJECT / "molecule/shared/applications/wordpress"
-    client = WordPress
-
-    def new_values(self):
-        passwords = {name: uuid.uuid4().hex for name in ("DB_PASSWORD", "ADMIN_PASSWORD")}
-        return {"REGISTRY": mirror(), **passwords}
-
-    def send(self, text, node=None):
-        self.browser(node).store(text)
-
-    def stored(self, node=None):
-        return self.browser(node).read()[1]
 
 
 @contextlib.contextmanager

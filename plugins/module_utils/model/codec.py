@@ -12,7 +12,7 @@ import sys
 from collections.abc import Mapping
 from dataclasses import fields, is_dataclass
 from enum import Enum, EnumMeta
-from typing import Any, TypeVar, Union, cast, get_args, get_origin
+from typing import Any, TypeVar, cast, get_args
 
 T = TypeVar("T")
 
@@ -27,21 +27,16 @@ def decode(cls: type[T], data: Mapping[str, Any]) -> T:
 
     Raises TypeError for a missing field, and ValueError for a value that an enum does not have.
     """
-    values = {}
-    for field in fields(cast("Any", cls)):
-        if field.name in data:
-            values[field.name] = _decode_value(_field_class(cls, field.type), data[field.name])
-    return cls(**values)
+    kinds = {field.name: _field_class(cls, field.type) for field in fields(cast("Any", cls))}
+    return cls(**{key: _decode_value(kinds[key], data[key]) for key in kinds if key in data})
 
 
 def _field_class(cls: type, annotation: Any) -> Any:
     """Return X for the annotations `X` and `X | None`."""
-    if isinstance(annotation, str):
-        # Python 3.9 cannot evaluate `X | None`, so the nodes' code has annotations as text.
+    if isinstance(annotation, str):  # on the nodes, where Python 3.9 cannot evaluate `X | None`
         return vars(sys.modules[cls.__module__]).get(annotation.removesuffix(" | None"))
-    if get_origin(annotation) is Union and get_args(annotation)[1:] == (type(None),):
-        return get_args(annotation)[0]
-    return annotation
+    parts = get_args(annotation)
+    return parts[0] if parts[1:] == (type(None),) else annotation
 
 
 def _encode_value(value: Any) -> Any:
