@@ -30,6 +30,7 @@ def command(folder, *words):
     )
 
 
+@pytest.mark.extended
 def test_a_forwarded_host_passes_and_broken_yaml_is_the_only_error(tmp_path):
     folder = checkout(tmp_path, "yaml-second-error")
     done = command(folder, *INIT, "root@127.0.0.1:2222")
@@ -42,6 +43,7 @@ def test_a_forwarded_host_passes_and_broken_yaml_is_the_only_error(tmp_path):
     assert "127.0.0.1" not in done.stdout
 
 
+@pytest.mark.extended
 def test_a_dotenv_that_an_env_file_names_gets_no_warning(tmp_path):
     folder = checkout(tmp_path, "env-false-warning")
     done = command(folder, *INIT, "root@server.invalid", "--compose-file", "docker/compose.yml")
@@ -66,6 +68,7 @@ def test_a_dotenv_is_checked_only_if_it_is_copied_into_the_image(
     assert environment == ({"DEFAULT_DOMAIN": "blog.test"} if is_read else {})
 
 
+@pytest.mark.extended
 def test_init_prints_the_error_of_the_lint_and_does_not_advise_apply(tmp_path):
     done = command(checkout(tmp_path, "pid-host"), *INIT, "root@server.invalid")
     assert "[compose-unsupported]" in done.stdout

@@ -165,6 +165,7 @@ def stable(value):
 
 
 @pytest.mark.parametrize("name", RELEASES)
+@pytest.mark.extended
 def test_a_release_matches_its_recording(tmp_path, monkeypatch, name):
     """`calls` has each module, and the replaced functions that it or the controller then calls."""
     monkeypatch.setenv("NOTE_MODULES", "1")
@@ -205,6 +206,7 @@ VALUE = {
         pytest.param(("rollback.yml", "-e", "release=1"), EDIT, id="a rollback"),
     ],
 )
+@pytest.mark.extended
 def test_new_images_or_values_take_one_call_to_begin_and_one_to_act(tmp_path, command, compared):
     done = release(tmp_path, *command, "-vvv", compared=compared)
     assert done.code == 0, done.output
@@ -238,6 +240,7 @@ def test_a_release_after_another_run_plans_from_the_locked_state(tmp_path, tried
     assert done.of("stack_verdict")[0]["args"]["before"] == {"web": 9}
 
 
+@pytest.mark.extended
 def test_a_manager_without_the_login_logs_in_before_a_rollback(tmp_path):
     no_login = {IS_LOGGED_IN: [({}, {"is_stored": False})]}
     done = release(tmp_path, "rollback.yml", "-e", "release=1", compared=EDIT, more=no_login)
