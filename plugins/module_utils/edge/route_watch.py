@@ -123,10 +123,9 @@ class RouteWatch:
         self._converged_at = (self._converged_at or now) if converged else 0.0
         specs = snapshot.by_short_name(self._release.stack)
         has_checks = all(health_check(specs[n]) for n in self._release.changed if n in specs)
-        is_mixed = not converged and any(
-            snapshot.is_running(task) and task["ID"] not in snapshot.current
-            for task in snapshot.tasks
-        )
+        # A task that Swarm has told to stop still gets requests for a moment.
+        up = [task["ID"] for task in snapshot.tasks if snapshot.is_up(task)]
+        is_mixed = not converged and not snapshot.current.issuperset(up)
         is_done = True
         for route in site.routes:
             name = route.service

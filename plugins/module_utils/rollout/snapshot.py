@@ -81,12 +81,12 @@ class Snapshot:
         return [task for task in self.tasks if task["ServiceID"] == service["ID"]]
 
     def is_running(self, task: Api) -> bool:
-        """Return whether a task runs, is meant to, and has passed its health check if it has one.
+        """Return whether a task runs, is meant to, and has passed any health check."""
+        return task.get("DesiredState") == "running" and self.is_up(task)
 
-        The tasks of a lost node keep the state "running" for a while, so the node must be ready.
-        """
-        wanted = task.get("DesiredState") == "running"
-        return state_of(task) == "running" and wanted and task.get("NodeID") in self.ready_nodes
+    def is_up(self, task: Api) -> bool:
+        """Return whether a task runs or is stopping. Those of a lost node only seem to."""
+        return state_of(task) == "running" and task.get("NodeID") in self.ready_nodes
 
 
 def state_of(task: Api) -> str:

@@ -273,11 +273,13 @@ def rollout(
     loopback=False,
     before=(OK,),
     accepts=False,
+    stops_at=0,
 ):
     """Follow a release on a clock that needs no waiting, and return its last second and results.
 
     A new task runs every 20 s from second 10 on, and the release converges 15 s after the last.
-    `respond` gets the second, and whether the request has reached a new task.
+    `respond` gets the second, and whether the request has reached a new task. An old task that
+    Swarm has told to stop runs until the second `stops_at`.
     """
     clock, sent = SimpleNamespace(now=0), []
     monkeypatch.setattr(route_watch, "time", SimpleNamespace(monotonic=lambda: 1000 + clock.now))
@@ -308,7 +310,9 @@ def rollout(
     nodes = [{"ID": "n", "Status": {"State": "ready"}}]
     for clock.now in range(600):
         converged = clock.now >= max(20 * replicas + 5, db_from) and not loopback
-        snapshot = Snapshot([service], tasks, frozenset(map(str, range(new_tasks()))), nodes, 0)
+        stopping = [{**tasks[0], "ID": "old", "DesiredState": "shutdown"}] * (clock.now < stops_at)
+        current = frozenset(map(str, range(new_tasks())))
+        snapshot = Snapshot([service], tasks + stopping, current, nodes, 0)
         counts = {"web": (replicas, new_tasks()), "db": (1, int(clock.now >= db_from))}
         verdict = Verdict.CONVERGED if converged else Verdict.PENDING
         results = {name: Result(verdict, converged, *one, "") for name, one in counts.items()}
@@ -339,6 +343,13 @@ ROLLOUTS = {
         {"replicas": 3},
         66,
         "none",
+    ),
+    "a stopping task has a debug page": (until(13, "debug"), {"stops_at": 15}, 26, "none"),
+    "a debug page outlives the stopping task": (
+        new_tasks_give("debug"),
+        {"stops_at": 15},
+        16,
+        "fails_release",
     ),
     "a first release filters the host": (
         new_tasks_give("filter"),
