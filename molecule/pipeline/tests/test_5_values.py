@@ -5,8 +5,7 @@ import shlex
 import pytest
 
 from tests.machines.one_server import SHORT_WATCH
-
-pytestmark = [pytest.mark.machines, pytest.mark.xdist_group("m2")]
+from tests.machines.team import Project
 
 PLANTED = {name: f"made-up-{name}-6f1b93c0d27e" for name in ("env", "other", "file", "live")}
 LAPTOP = f"NPM_TOKEN={PLANTED['env']}\nSTRIPE_KEY=for-the-laptop\nSKIP_LOGIN=1\n"
@@ -14,6 +13,11 @@ TYPED = {"LOGIN": 'k7$Rt9 #"it\'s" \\n', "TITLE": '"007"', "POSTCODE": "01234"}
 # The site reads .env when it starts, and shows what it has read under /environment.
 READS = 'os.environ["FROM_FILE"] = (HERE / ".env").read_text()\nsignal.signal('
 FAILS = 'ARG NPM_TOKEN\nRUN echo "got $NPM_TOKEN"\nRUN test -n "$NPM_TOKEN" && false\n'
+
+
+@pytest.fixture
+def site():
+    return Project("payments")
 
 
 def assert_no_leak(site):
@@ -26,8 +30,8 @@ def assert_no_leak(site):
     assert [name for name in texts if any(text in texts[name] for text in PLANTED.values())] == []
 
 
-def test_a_first_release_gets_productions_value_and_shows_no_secret(new_site):
-    site = new_site
+def test_a_first_release_gets_productions_value_and_shows_no_secret(shop, site):
+    site.create()
     site.write(".gitignore", ".env*\n/keys/\n")
     site.write(".env", LAPTOP)
     site.write(".env.production", f"NPM_TOKEN={PLANTED['other']}\n")
@@ -36,7 +40,7 @@ def test_a_first_release_gets_productions_value_and_shows_no_secret(new_site):
     site.edit("server.py", "signal.signal(", READS)
     site.add_services(web={"secrets": ["signing"], "deploy": SHORT_WATCH})
     site.write_document(site.document() | {"secrets": {"signing": {"file": "keys/signing"}}})
-    site.set_up()
+    shop.succeed("add", str(site.folder), site.domain, "--public")
     site.succeed("env", "set", f"STRIPE_KEY={PLANTED['live']}")
     site.commit("Set production's key")
     site.succeed("deploy")
