@@ -69,7 +69,7 @@ def test_bin_test_all_collects_every_machine_test(tmp_path):
     plan = run("bash", "-c", ALL, ARTIFACTS=tmp_path)
     assert plan.returncode == 0, plan.stdout + plan.stderr
     suites = re.findall(r"(?m)^suite (\S+)", plan.stdout)
-    options = ("--collect-only", "-q", "--assert=plain", "-p", "no:cacheprovider")
+    options = ("--collect-only", "-q", "--assert=plain", "-pno:cacheprovider", "-pxdist.plugin")
     listed = run(sys.executable, "-m", "pytest", *options, *suites)
     assert listed.returncode == 0, listed.stdout
     assert "deselected" not in listed.stdout
