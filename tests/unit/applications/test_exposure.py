@@ -52,6 +52,7 @@ def test_a_key_that_imported_data_needs_is_kept_and_rejected(tmp_path):
     assert "ENCRYPTION_KEY of the public service web is a placeholder" in done.stdout
 
 
+@pytest.mark.extended
 def test_a_key_in_the_compose_file_is_replaced_and_one_command_sets_the_rest(tmp_path):
     values = {"SECRET_KEY": KNOWN, "JWT_SECRET": "${JWT_SECRET:?}", "GITHUB_TOKEN": "ghp_k7Qx"}
     services = compose(
@@ -72,6 +73,7 @@ def test_a_key_in_the_compose_file_is_replaced_and_one_command_sets_the_rest(tmp
     assert "secret-known" not in next(tmp_path.glob("artifacts/**/lint*.json")).read_text()
 
 
+@pytest.mark.extended
 def test_a_rewritten_override_file_keeps_the_random_key(tmp_path):
     init(tmp_path, {"compose.yml": compose(web={**WEB, "environment": {"SECRET_KEY": KNOWN}})})
     override = tmp_path / "stacks/shop/compose.server.yml"
@@ -97,6 +99,7 @@ def test_a_committed_key_does_not_reach_production(tmp_path):
     )
 
 
+@pytest.mark.extended
 def test_init_names_no_next_step_while_the_database_cannot_start(tmp_path):
     _folder, done = committed(tmp_path, "values-left-open")
     assert (bool(done.returncode), "Next" in done.stdout) == (True, False), done.stdout
@@ -104,12 +107,14 @@ def test_init_names_no_next_step_while_the_database_cannot_start(tmp_path):
     assert "env set --stack shop POSTGRES_PASSWORD`" in done.stdout
 
 
+@pytest.mark.extended
 def test_a_secret_from_the_shell_gets_a_random_value(tmp_path):
     _folder, done = committed(tmp_path, "shell-variables")
     assert done.returncode == 0, done.stdout
     assert "random values for NOTES_PEPPER," in done.stdout
 
 
+@pytest.mark.extended
 def test_an_application_with_dotenv_gets_its_file_with_a_random_key(tmp_path):
     files = {"compose.yml": compose(web={"build": ".", "ports": ["8080:8000"]})}
     files |= {"Dockerfile": "FROM python:3\nWORKDIR /app\nCOPY . .\n", "app.py": "import dotenv"}

@@ -155,6 +155,7 @@ def test_a_failed_backup_relocks_the_managers_and_leaves_no_partial_copy(
 
 
 @pytest.mark.parametrize("wished", [True, False])
+@pytest.mark.extended
 def test_managers_that_a_killed_backup_left_unlocked_are_locked_again(
     wished: bool, tmp_path: Path
 ) -> None:
@@ -165,6 +166,7 @@ def test_managers_that_a_killed_backup_left_unlocked_are_locked_again(
     assert backup.order == ["taken", "volumes", "state", *locked, "released"]
 
 
+@pytest.mark.extended
 def test_a_dry_run_of_a_backup_copies_nothing(tmp_path: Path) -> None:
     backup = Backup(tmp_path, "--check")
     assert backup.done.code == 0, backup.done.output
@@ -198,6 +200,7 @@ def recovered(folder: Path, *options: str) -> Played:
     return Stage(folder, answers).play("recover_quorum.yml", *words, hosts=hosts)
 
 
+@pytest.mark.extended
 def test_quorum_recovery_makes_a_returned_manager_leave_and_rejoin(tmp_path: Path) -> None:
     done = recovered(tmp_path)
     assert done.code == 0, done.output
@@ -212,6 +215,7 @@ def test_quorum_recovery_makes_a_returned_manager_leave_and_rejoin(tmp_path: Pat
     assert "removed the dead entry old-m1" in done.output
 
 
+@pytest.mark.extended
 def test_a_dry_run_of_a_quorum_recovery_changes_nothing(tmp_path: Path) -> None:
     done = recovered(tmp_path, "--check")
     assert done.code == 0, done.output
@@ -274,6 +278,7 @@ def test_a_resumed_restore_restores_volumes_and_keeps_the_swarm_state(tmp_path: 
     assert "shop.data" in str(nodes["args"]["nodes"])
 
 
+@pytest.mark.extended
 def test_only_the_chosen_manager_becomes_a_single_node_cluster(tmp_path: Path) -> None:
     """Dry, because the role restarts an engine."""
     role = {
@@ -293,6 +298,7 @@ def test_only_the_chosen_manager_becomes_a_single_node_cluster(tmp_path: Path) -
     assert [sorted(one.split(", ")) for one in included] == [["m2"], ["m1", "m2", "w1"]]
 
 
+@pytest.mark.extended
 def test_backup_all_copies_a_volume_that_only_the_cluster_knows(tmp_path, monkeypatch):
     folder = tmp_path / "stacks/shop"
     folder.mkdir(parents=True)

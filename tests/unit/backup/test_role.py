@@ -47,6 +47,7 @@ def test_settings_that_cannot_work_are_rejected(tmp_path):
     assert named == [f"volume_backup_{key}" for key in bad]
 
 
+@pytest.mark.extended
 def test_a_dry_run_of_the_role_reports_its_changes(tmp_path):
     info = {"files": {}, "commands": {"restic": False}, "os": {"package_manager": "apt"}}
     stage = Stage(tmp_path, {f"{OURS}._volume_backup": [({}, {})]})

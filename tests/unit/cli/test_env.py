@@ -74,6 +74,7 @@ def test_env_changes_the_vault_and_never_the_file_on_the_disk(tmp_path):
     assert rendered(tmp_path, "blog")["environment"] == {"API_KEY": "b"}
 
 
+@pytest.mark.extended
 def test_the_first_env_set_gives_a_plain_project_a_vault_password(tmp_path):
     files = {
         "ansible.cfg": "[defaults]\ninventory = inventory\n",
@@ -107,6 +108,7 @@ def initialised(folder, dotenv, **web):
     )
 
 
+@pytest.mark.extended
 def test_init_copies_the_values_and_replaces_a_known_signing_key(tmp_path):
     laptop = "SECRET_KEY=changeme\nDEBUG=true\n"
     assert "DEBUG is now false" in initialised(tmp_path, laptop)
@@ -148,6 +150,7 @@ def test_a_new_clone_with_the_examples_values_changes_nothing_in_production(tmp_
 
 
 @pytest.mark.parametrize(("answer", "released"), [("yes", "rotated"), ("no", OLD)])
+@pytest.mark.extended
 def test_a_terminal_asks_once_whether_production_gets_an_edit(tmp_path, answer, released):
     initialised(tmp_path, DOTENV)
     (tmp_path / ".env").write_text(DOTENV.replace(OLD, "rotated"))
@@ -223,6 +226,7 @@ def test_a_run_that_releases_no_files_asks_nothing(tmp_path, words):
     assert ("env-vault" in output, "Gather facts" in output) == (False, True), output
 
 
+@pytest.mark.extended
 def test_a_preview_on_a_runner_gets_stable_values_of_its_own(tmp_path):
     secret = "made-up-4f9a2c71d8e3"
     dotenv = f"# OLD={secret}\nSECRET_KEY={secret}\nSTRIPE_KEY={secret}1\nTITLE=My blog\n"

@@ -221,6 +221,7 @@ def test_a_new_password_reaches_the_services_and_old_secrets_are_pruned(tmp_path
 
 
 @pytest.mark.parametrize("seen", [True, False], ids=["seen to wait", "began meanwhile"])
+@pytest.mark.extended
 def test_a_deferred_login_is_recorded_only_if_the_facts_showed_the_update(
     tmp_path: Path, seen: bool
 ) -> None:
@@ -458,6 +459,7 @@ module.fail_json(msg="the stack s is paused.", findings=["the stack s is paused.
 """
 
 
+@pytest.mark.extended
 def test_the_findings_of_a_module_that_takes_lock_owner_are_printed(tmp_path: Path) -> None:
     """The action that adds the lock's owner also prints the findings when its module fails."""
     stage = Stage(tmp_path, {}, {"stack_verdict": FAILING})

@@ -232,6 +232,7 @@ def test_each_stack_has_its_own_credentials(
     assert (name in here.files) == (place in files)
 
 
+@pytest.mark.extended
 def test_an_unfinished_rotation_is_reported_with_the_resume_command(controller: Controller) -> None:
     """The old password stays valid until the rotation ends, so every run reports it."""
     controller.put()
@@ -391,6 +392,7 @@ def test_an_outdated_service_password_is_rejected_even_with_force(controller: Co
     assert controller.run().returncode == 0
 
 
+@pytest.mark.extended
 def test_an_outdated_registry_password_is_rejected(controller: Controller) -> None:
     """Deploying an outdated registry password would lock out the other controllers."""
     controller.put(registry_password="older")
@@ -404,6 +406,7 @@ def test_an_outdated_registry_password_is_rejected(controller: Controller) -> No
 
 
 @pytest.mark.parametrize("cost", [10, 4], ids=["made by version 1", "current"])
+@pytest.mark.extended
 def test_a_generated_registry_password_is_accepted_at_either_cost(
     controller: Controller, cost: int
 ) -> None:
@@ -426,6 +429,7 @@ NAMED = {"edge_names": ["shop.example.com"]}
 EDGE_CA = certificates.make_ca("CA of a test", datetime.datetime.now(datetime.UTC))
 
 
+@pytest.mark.extended
 def test_every_controller_derives_the_same_edge_secrets(tmp_path: Path) -> None:
     """A controller without a credentials folder deploys no new certificate or password."""
     given = {**VALUES, **NAMED, "edge_ca_key": EDGE_CA.key}
@@ -441,6 +445,7 @@ def test_every_controller_derives_the_same_edge_secrets(tmp_path: Path) -> None:
     assert dict(names[0])["peers"] == "edge_peers_1a2b3c4d5e6f"
 
 
+@pytest.mark.extended
 def test_all_missing_credentials_are_reported_at_once(controller: Controller) -> None:
     """The first rejection lists every missing credential, including the edge's CA."""
     said = words_of(controller.run(stacks=EDGE, secrets=IDLE))
@@ -473,6 +478,7 @@ stack_definition:
 """
 
 
+@pytest.mark.extended
 def test_a_secret_set_by_the_definition_needs_no_credential_file(controller: Controller) -> None:
     """A secret whose value is in the definition has no file and does not count as missing."""
     folder = controller.folder / "stacks/shop"

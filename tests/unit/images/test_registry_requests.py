@@ -145,6 +145,7 @@ def uploads(requests):
 
 
 @pytest.mark.parametrize(("services", "most_before", "most_after"), [(1, 20, 3), (4, 47, 9)])
+@pytest.mark.extended
 def test_an_edit_uploads_once_with_few_requests(manager_of, services, most_before, most_after):
     manager = manager_of(services)
     for tag in "12":
@@ -164,6 +165,7 @@ def test_an_edit_uploads_once_with_few_requests(manager_of, services, most_befor
     assert len(after) <= most_after
 
 
+@pytest.mark.extended
 def test_one_server_links_further_repositories_after_the_deploy(manager_of, place):
     """The containerd image store leaves the whole push to the publisher."""
     manager = manager_of(4)

@@ -94,6 +94,7 @@ def until(true: Callable[[], Any], what: str) -> None:
         time.sleep(0.2)
 
 
+@pytest.mark.extended
 def test_a_node_pulls_with_the_login_of_the_inventory(
     place: real_registry.Place, other: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -129,6 +130,7 @@ def test_a_node_pulls_with_the_login_of_the_inventory(
         place.client.swarm.leave(force=True)
 
 
+@pytest.mark.extended
 def test_an_image_lookup_can_use_logins_that_are_not_stored(
     place: real_registry.Place, other: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -243,6 +245,7 @@ def test_images_that_no_release_uses_are_removed_from_the_node(place: real_regis
         client.swarm.leave(force=True)
 
 
+@pytest.mark.extended
 def test_an_image_is_pushed_with_a_login_that_is_not_stored(place, other, tmp_path, monkeypatch):
     digest = real_registry.push(place, "acme/web", "src-1", "ci")
     programs = real_registry.unpack(tmp_path.parents[1] / "programs")

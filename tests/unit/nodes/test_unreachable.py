@@ -183,6 +183,7 @@ TEARDOWNS = {
 
 
 @pytest.mark.parametrize(("volume_nodes", "code"), TEARDOWNS.values(), ids=TEARDOWNS)
+@pytest.mark.extended
 def test_a_teardown_fails_only_for_volumes_that_it_cannot_remove(tmp_path, volume_nodes, code):
     removed = {"removed": [], "left": [], "tag": None, "volume_nodes": volume_nodes}
     answers = {

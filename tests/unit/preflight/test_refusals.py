@@ -107,6 +107,7 @@ TYPED: dict[str, Faults] = {
 
 
 @pytest.mark.parametrize("faults", TYPED.values(), ids=TYPED)
+@pytest.mark.extended
 def test_invalid_extra_variables_are_rejected_before_a_host_is_contacted(
     tmp_path: Path, faults: Faults
 ) -> None:
@@ -173,6 +174,7 @@ def test_a_canary_is_rejected_for_a_stack_without_a_probe(tmp_path: Path) -> Non
 
 
 @pytest.mark.parametrize("playbook", ["site.yml", "playbooks/teardown.yml"])
+@pytest.mark.extended
 def test_a_stack_named_registry_is_rejected(tmp_path: Path, playbook: str) -> None:
     """A release or teardown of such a stack would remove the registry's service."""
     folder = tmp_path / "stacks" / "registry"
@@ -328,6 +330,7 @@ def test_a_mistyped_command_is_rejected_before_a_host_is_contacted(
     ],
     ids=lambda value: value[1],
 )
+@pytest.mark.extended
 def test_ansible_options_that_skip_validation_are_rejected(
     tmp_path: Path, options: list[str]
 ) -> None:

@@ -204,6 +204,7 @@ LOCKS: dict[str, tuple[dict[str, Any], bool]] = {
 
 @pytest.mark.parametrize(("locked", "counts"), LOCKS.values(), ids=LOCKS)
 @pytest.mark.parametrize("reason", REASONS)
+@pytest.mark.extended
 def test_facts_are_gathered_again_if_another_run_held_the_lock(
     tmp_path: Path, reason: str, locked: dict[str, Any], counts: bool
 ) -> None:
@@ -235,6 +236,7 @@ SILENT = {
 
 
 @pytest.mark.parametrize("reason", REASONS)
+@pytest.mark.extended
 def test_an_engine_that_fails_after_the_lock_excludes_only_its_host(
     tmp_path: Path, reason: str
 ) -> None:
@@ -279,6 +281,7 @@ def test_a_lock_failure_stops_the_run_even_with_an_unreachable_host(
 
 
 @pytest.mark.parametrize("options", [(), ("--tags", "docker_engine")], ids=["all", "a part"])
+@pytest.mark.extended
 def test_a_locked_manager_is_unlocked_whichever_tags_are_selected(
     tmp_path: Path, options: tuple[str, ...]
 ) -> None:
@@ -295,6 +298,7 @@ def test_a_locked_manager_is_unlocked_whichever_tags_are_selected(
     assert len(done.of("_cluster_plan")) == len(done.of("_stack_lock")) == 1, done.output
 
 
+@pytest.mark.extended
 def test_a_locked_manager_without_its_key_fails_the_run_and_names_the_file(tmp_path: Path) -> None:
     locked = {**INFO, "swarm": {"control_available": False, "state": "locked"}}
     answers: Answers = {

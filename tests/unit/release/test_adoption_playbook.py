@@ -230,6 +230,7 @@ def test_adoption_changes_no_service_and_the_next_run_is_a_no_op(
     assert set(taken["adopted"].values()) == {"legacy_token", "legacy_page"}
 
 
+@pytest.mark.extended
 def test_a_file_that_differs_from_the_cluster_is_rejected_unless_forced(
     tmp_path: Path, swarm: Swarm
 ) -> None:

@@ -1,5 +1,7 @@
 """An error in a stack's files keeps nobody from rolling the stack back or stopping it."""
 
+import pytest
+
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.from_record import (
     from_record,
 )
@@ -64,6 +66,7 @@ def test_a_rollback_keeps_the_recorded_secrets_and_scale(tmp_path):
     assert len(done.deployments) == 1
 
 
+@pytest.mark.extended
 def test_a_stack_with_a_broken_template_can_be_stopped(tmp_path):
     files = {"compose.yml.j2": "services: {% if %}", "definition.yml": "stack_definition: {tag: a}"}
     done = play(tmp_path, "stop.yml", files)

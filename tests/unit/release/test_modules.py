@@ -73,6 +73,7 @@ def test_a_first_release_with_a_volume_is_inspected_staged_and_recorded(tmp_path
 
 
 @needs_client
+@pytest.mark.extended
 def test_a_release_makes_few_calls_and_prints_nothing_of_other_stacks(tmp_path, engine):
     container = {"Image": "blog:1", "Env": ["PASSWORD=neighbourly"]}
     engine.keep(

@@ -248,6 +248,7 @@ def test_a_manager_without_the_login_logs_in_before_a_rollback(tmp_path):
     assert done.order("docker_login", DEPLOY, "docker_stack") == ["docker_login", DEPLOY]
 
 
+@pytest.mark.extended
 def test_a_file_that_cannot_be_written_fails_without_a_record_or_a_rollback(tmp_path):
     (tmp_path / "manager").write_text("a file in place of the folder")
     done = release(tmp_path, *UPDATE, compared=EDIT)

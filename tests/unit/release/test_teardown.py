@@ -152,6 +152,7 @@ def test_no_manager_leaves_the_swarm_while_a_volume_is_in_use(tmp_path: Path) ->
     assert [call["host"] for call in done.of("docker_swarm")] == ["m1"], done.output
 
 
+@pytest.mark.extended
 def test_the_redeploy_command_names_the_stack_the_inventory_and_the_tag(tmp_path: Path) -> None:
     """Without the stack and inventory, the command would release another stack with this tag."""
     *_others, play = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
@@ -236,6 +237,7 @@ def test_the_maintenance_page_is_removed_with_its_stack(name: str, image: str, g
     assert deleted == (["/services/p"] if goes else [])
 
 
+@pytest.mark.extended
 def test_only_a_removed_stack_needs_no_call_to_unlock(mock_engine, run_tasks):
     other = {"ID": "s", "Spec": {"Name": "blog_web", "Labels": {LABEL: "blog"}}}
     mock_engine.routes = {"GET /services": lambda call: [] if call.query else [other]}
@@ -319,6 +321,7 @@ def test_a_symlinked_stack_folder_is_removed_without_its_target(node):
     assert (node.files / "shop/configs").exists()
 
 
+@pytest.mark.extended
 def test_each_node_is_cleaned_in_one_call_with_or_without_an_engine(node, tmp_path):
     plays = yaml.safe_load((PROJECT / "playbooks/teardown.yml").read_text())
     (play,) = [one for one in plays if one["name"] == "Remove its volumes"]

@@ -55,6 +55,7 @@ def contents(folder):
     }
 
 
+@pytest.mark.extended
 def test_init_and_export_credentials_give_a_project_that_ci_can_run(tmp_path):
     """One test, because each step needs the one before it."""
     home, clone = tmp_path / "My Café", {"ANSIBLE_COLLECTIONS_PATH": str(PROJECT / "collections")}
@@ -227,6 +228,7 @@ def test_a_merge_request_is_linted_without_any_secret(tmp_path):
     run(tmp_path, "ci/lint", code=1, CI_PIPELINE_SOURCE="merge_request_event", VAULT_PASSWORD="x")
 
 
+@pytest.mark.extended
 def test_a_clone_is_linted_without_the_files_that_only_the_vault_has(tmp_path):
     write_example(tmp_path, "shop", "https://example.com/swarm.git")
     vault = tmp_path / "inventory/group_vars/all/00-env-shop.yml"

@@ -18,7 +18,7 @@ ALL = """
 source bin/test
 for name in ensure_{venv,packages,lab_packages} start_kernel count_results record_pass \\
   python ansible step_{kernel,image,galaxy} \\
-  $(printf 'step_%s\\n' "${STEPS[@]}" | sed -n 's/|\\(fast\\|ci\\|[1-7]*\\)|.*//p'); do
+  $(printf 'step_%s\\n' "${STEPS[@]}" | sed -n 's/|\\(fast\\|ci\\|[1-8]*\\)|.*//p'); do
   eval "$name() { :; }"
 done
 step_default() { molecule test; }
@@ -86,19 +86,19 @@ def test_bin_test_all_collects_every_machine_test(tmp_path):
     assert {str(Path(file).parent) for file in others} == set(folders)
 
 
-def test_eight_runs_of_ci_cover_every_step_of_full(tmp_path):
+def test_nine_runs_of_ci_cover_every_step_of_full(tmp_path):
     def steps(name):
         done = run("bash", "-c", STEPS, "-", name, ARTIFACTS=tmp_path, MONSTERSTACK_CACHE=tmp_path)
         assert done.returncode == 0, done.stdout + done.stderr
         return set(re.findall(r"(?m)^ran (\S+) (.*)", done.stdout))
 
-    runs = [steps("ci") for _run in range(8)]
+    runs = [steps("ci") for _run in range(9)]
     always = {"ansible-lint", "archive", "package", "image", "kernel", "default"}
     assert set.intersection(*runs) == {(name, "") for name in always}
     rotated = set.union(*runs)
     assert {step for step in rotated if step[1]} == {
         (name, f"--slice={number}/{count}")
-        for name, count in {"unit-extended": 3, "services-extended": 2}.items()
+        for name, count in {"unit-extended": 4, "services-extended": 2}.items()
         for number in range(1, count + 1)
     }
     assert steps("fast") | {(name, "") for name, _slice in rotated} == steps("full")
