@@ -384,6 +384,7 @@ def corrections(found):
 
 @pytest.mark.parametrize("names", ["pantry.mycompany.org", "localhost,127.0.0.1"])
 @pytest.mark.parametrize("debug", ["0", "1"])
+@pytest.mark.extended
 def test_one_round_of_the_printed_corrections_makes_django_work(django, names, debug):
     variables = {"SHOP_NAMES": names, "SHOP_DEBUG": debug, "DB_HOST": "db.example.org"}
     found = django(variables)
@@ -392,16 +393,19 @@ def test_one_round_of_the_printed_corrections_makes_django_work(django, names, d
     assert django(variables | changed, line) == []
 
 
+@pytest.mark.extended
 def test_django_without_its_files_and_the_host_header_gets_both_findings(django):
     found = django({"SHOP_NAMES": "*"}, locations=f"location / {{ {PASS} }}", host="")
     assert_found(found, "style sheet /static/admin.*whitenoise", "accepts a request without one")
 
 
+@pytest.mark.extended
 def test_without_a_variable_the_debug_page_names_the_settings_for_production(django):
     found = django({"SHOP_NAMES": HOST}, "DEBUG = True")
     assert_found(found, "DJANGO_SETTINGS_MODULE=shop.settings.production", "CSRF_TRUSTED_ORIGINS")
 
 
+@pytest.mark.extended
 def test_a_debug_page_and_a_host_filter_are_found_behind_a_front_end(django, project):
     (project / "index.html").write_text('<script>fetch("/api/orders")</script>')
     locations = f"root .; location / {{ try_files $uri /index.html; }} location /api/ {{ {PASS} }}"
