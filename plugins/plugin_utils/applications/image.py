@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
+from typing import Self
 
 from ...module_utils.images.dockerfile import _expanded, _instructions
 from ...module_utils.stackfile.mounts import is_within
@@ -35,7 +36,7 @@ class Image:
     user: str = ""
     volumes: tuple[str, ...] = ()
     steps: tuple[str, ...] = ()
-    taken: tuple[tuple[Image, str, str], ...] = field(default=(), repr=False, compare=False)
+    taken: tuple[tuple[Self, str, str], ...] = field(default=(), repr=False, compare=False)
 
     def all_places_of(self, path: str) -> list[str]:
         """Return where the image has a path of the context, also by a pattern or from a stage."""

@@ -5,6 +5,7 @@
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from typing import Self
 
 # An include may include itself.
 MOST_DEPTH = 8
@@ -27,7 +28,7 @@ class Directive:
     name: str
     words: list[str]
     place: str
-    block: list[Directive] = field(default_factory=list)
+    block: list[Self] = field(default_factory=list)
     lines: dict[str, str] = field(default_factory=dict)
 
 

@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Self
 from urllib.parse import unquote, urlsplit
 
 from ...module_utils.engine.private_files import write
@@ -34,7 +35,7 @@ class Address:
     path: str
 
     @classmethod
-    def of(cls, repository: str) -> Address:
+    def of(cls, repository: str) -> Self:
         """Raises ValueError. The nodes log in as root if the repository names no user."""
         if repository.startswith("sftp://"):
             url = urlsplit(repository)

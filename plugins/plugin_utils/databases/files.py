@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Self
 
 import yaml
 
@@ -39,7 +40,7 @@ class Replacement:
     key: str
 
     @classmethod
-    def of(cls, service: str, taken: Sequence[str]) -> Replacement:
+    def of(cls, service: str, taken: Sequence[str]) -> Self:
         keys = ("main", *(f"main{number + 2}" for number in range(len(taken))))
         return cls(service, next(key for key in keys if key not in taken))
 

@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Self
 
 from ...module_utils.lint.swarmkit import long_variables
 from ...module_utils.model.redaction import HIDDEN, SHORTEST_ALONE, URL_PASSWORD
@@ -72,7 +73,7 @@ class Values:
         for key in stored.texts if self.plain.read.findings else ():
             self.files.setdefault(key, env_files.mounted_file(stored.root / key, stored))
 
-    def follow(self, earlier: Values) -> None:
+    def follow(self, earlier: Self) -> None:
         """Judge changes against the stack as it was before an edit of the override file."""
         self._earlier = earlier.plain
 

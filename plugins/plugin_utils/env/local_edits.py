@@ -14,6 +14,7 @@ from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from typing import Self
 
 from ...module_utils.engine import private_files
 from ...module_utils.model.findings import Finding, error
@@ -54,7 +55,7 @@ class Difference:
     @classmethod
     def of(
         cls, key: str, before: Digests, after: Digests, only: Collection[str] | None = None
-    ) -> Difference:
+    ) -> Self:
         names = [name for name in differing(before, after) if only is None or name in only]
         return cls(
             key,

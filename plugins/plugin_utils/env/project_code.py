@@ -6,6 +6,7 @@ import glob
 import os
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Self
 
 from ..stackfile.env_files import Stored
 from ..stackfile.plain_stacks import PlainStack
@@ -21,7 +22,7 @@ class ProjectCode:
     folders: tuple[Path, ...] = ()
 
     @classmethod
-    def of(cls, plain: PlainStack, stored: Stored) -> ProjectCode:
+    def of(cls, plain: PlainStack, stored: Stored) -> Self:
         contexts = (plain.beside / build["context"] for build in plain.read.builds.values())
         folders = (Path(os.path.normpath(folder)) for folder in (stored.root, *contexts))
         return cls(tuple(dict.fromkeys(folders)))

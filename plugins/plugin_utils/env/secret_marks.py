@@ -6,6 +6,7 @@ import ipaddress
 import re
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
+from typing import Self
 
 from ...module_utils.model.passwords import PLACEHOLDER
 from .project_code import NO_CODE, ProjectCode
@@ -55,7 +56,7 @@ class Marks:
     secrets: set[str] = field(default_factory=set, repr=False)
     addresses: set[str] = field(default_factory=set)
 
-    def add(self, other: Marks) -> None:
+    def add(self, other: Self) -> None:
         self.secrets |= other.secrets
         self.addresses |= other.addresses
 

@@ -11,7 +11,7 @@ import os
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 
 from ...module_utils.images.bake import source_tags
 from ...module_utils.images.supply_order import Order
@@ -43,7 +43,7 @@ class Handover:
         path.write_text(json.dumps(asdict(self)), "ascii")
 
     @classmethod
-    def read(cls, path: Path) -> Handover:
+    def read(cls, path: Path) -> Self:
         return cls(**json.loads(path.read_bytes()))
 
     def for_builder(self, order: Order, architectures: Sequence[str], save_as: str) -> Order:

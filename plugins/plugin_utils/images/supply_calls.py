@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from contextlib import nullcontext
 from dataclasses import asdict, fields, replace
 from functools import cache, partial
-from typing import IO, Any
+from typing import IO, Any, Self
 
 from ansible import constants
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -37,7 +37,7 @@ class SupplyError(Exception):
         self.result = result
 
     @classmethod
-    def of(cls, *lines: str) -> SupplyError:
+    def of(cls, *lines: str) -> Self:
         return cls({"failed": True, "msg": lines[0], "findings": list(lines)})
 
 

@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, fields
 from functools import cache
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 
 import yaml
 
@@ -89,7 +89,7 @@ class Invocation:
         return {INVOCATION_VARIABLE: json.dumps(asdict(self))}
 
     @classmethod
-    def current(cls) -> Invocation | None:
+    def current(cls) -> Self | None:
         """Return this run's invocation, or None if the command did not start it."""
         if not (text := os.environ.get(INVOCATION_VARIABLE)):
             return None

@@ -8,7 +8,7 @@ import os
 from collections.abc import Collection, Mapping
 from dataclasses import asdict, replace
 from functools import cached_property
-from typing import Any
+from typing import Any, Self
 
 from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.parsing.dataloader import DataLoader
@@ -96,9 +96,9 @@ class Context:
             credentials_folder=self._folders.credentials, **rehearsal.overrides(given)
         )
 
-    def beside(self, **more: Any) -> Context:
+    def beside(self, **more: Any) -> Self:
         """Return a context with additional variables, such as a task's registered results."""
-        return Context(self._loader, self.values.templar, self.values.beside(**more))
+        return type(self)(self._loader, self.values.templar, self.values.beside(**more))
 
     def lookup(self, plugin: str, /, *terms: Any, **options: Any) -> list[Any]:
         """Run a lookup plugin and return its values."""

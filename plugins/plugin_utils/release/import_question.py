@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 
 from ansible.utils.display import Display
 
@@ -42,7 +42,7 @@ class Answers:
     file: Path
 
     @classmethod
-    def of(cls, stack: str, task_vars: Mapping[str, Any]) -> Answers:
+    def of(cls, stack: str, task_vars: Mapping[str, Any]) -> Self:
         """An answer holds for one inventory, because another one is another cluster."""
         sources = sorted(map(str, task_vars.get("ansible_inventory_sources") or ()))
         return cls(FOLDER / f"{stack}-{hashlib.sha256(repr(sources).encode()).hexdigest()[:12]}")

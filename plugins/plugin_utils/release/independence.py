@@ -9,7 +9,7 @@ waits for the jobs of all others. With the strategy `free` none does.
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Self
 
 from ...module_utils.model import bundled
 from ...module_utils.stackfile import compose, relay, start_order
@@ -30,7 +30,7 @@ class Traits:
     needs_login: bool = False
 
     @classmethod
-    def of(cls, inputs: Mapping[str, Any], document: Mapping[str, Any]) -> Traits:
+    def of(cls, inputs: Mapping[str, Any], document: Mapping[str, Any]) -> Self:
         """Read a stack's resolved inputs and its stack file."""
         networks = {"default": None, **(document.get("networks") or {})}
         names = {

@@ -5,7 +5,7 @@
 from collections.abc import Callable, Mapping
 from dataclasses import MISSING, fields
 from functools import cached_property
-from typing import Any
+from typing import Any, Self
 
 from ansible.errors import AnsibleActionFail
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -33,9 +33,9 @@ class RoleInputs:
         self.values = Variables(templar, self.variables)
         self._templar = self.values.templar
 
-    def with_fields(self, **changed: Any) -> RoleInputs:
+    def with_fields(self, **changed: Any) -> Self:
         """Return the inputs with other values for these fields of StackConfig."""
-        other = RoleInputs(self._templar, {**self._fields, **changed})
+        other = type(self)(self._templar, {**self._fields, **changed})
         if "secrets" in vars(self):
             other.secrets = self.secrets
         return other

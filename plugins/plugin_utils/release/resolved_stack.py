@@ -4,7 +4,7 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import Any
+from typing import Any, Self
 
 from ...module_utils.model.codec import decode
 from ...module_utils.release.inputs import Inputs
@@ -29,7 +29,7 @@ class ResolvedStack(Inputs):
     unread: str = ""
 
     @classmethod
-    def from_json(cls, data: Mapping[str, object]) -> ResolvedStack:
+    def from_json(cls, data: Mapping[str, object]) -> Self:
         return replace(decode(cls, data), definition=CarriedKeys.of(data))
 
     def to_json(self) -> dict[str, Any]:

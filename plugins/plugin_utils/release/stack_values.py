@@ -5,6 +5,7 @@
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Self
 
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
@@ -106,17 +107,15 @@ class StackValues:
             private_files.rewrite(path, original)
             raise
 
-    def _kept_by_others(
-        self, settings: Sequence[Setting]
-    ) -> list[tuple[StackValues, Texts]] | None:
+    def _kept_by_others(self, settings: Sequence[Setting]) -> list[tuple[Self, Texts]] | None:
         """Return the texts with which the other stacks of this folder get today's values without
         these entries, or None if one of them cannot."""
-        kept: list[tuple[StackValues, Texts]] = []
+        kept: list[tuple[Self, Texts]] = []
         folder = Path(self._stack["folder"]).name
         for entry in listed_stacks(self._names, self._templar):
             if entry.folder == folder and entry.name != self._stack["name"]:
                 stack = {**self._stack, "name": entry.name}
-                other = StackValues(self._loader, self._templar, stack, self._inventory)
+                other = type(self)(self._loader, self._templar, stack, self._inventory)
                 texts = other.values.keeping(settings)
                 if texts is None or (texts and not other.vault.path.exists()):
                     return None

@@ -5,6 +5,7 @@
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Self
 
 import yaml
 
@@ -21,7 +22,7 @@ class Server:
     port: int = 0
 
     @classmethod
-    def parse(cls, text: str) -> Server:
+    def parse(cls, text: str) -> Self:
         """Read [USER@]ADDRESS[:PORT]. Raises ValueError."""
         found = SERVER.fullmatch(text.strip())
         if not (found and is_address(found[2] or found[3]) and 0 < int(found[4] or 22) < 2**16):

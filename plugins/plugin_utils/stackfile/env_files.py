@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Self
 
 from ...module_utils.dialect.files import Interpolation
 from ...module_utils.dialect.includes import Project
@@ -51,7 +52,7 @@ class Notes:
     partial: list[str] = field(default_factory=list)
 
     @classmethod
-    def of(cls, given: object) -> Notes:
+    def of(cls, given: object) -> Self:
         notes = as_mapping(given)
         separate = as_mapping(notes.get("separate")).items()
         return cls(
@@ -76,7 +77,7 @@ class Stored:
     borrowed: Collection[str] = ()
 
     @classmethod
-    def of(cls, folder: str | Path, given: object, notes: object = None) -> Stored:
+    def of(cls, folder: str | Path, given: object, notes: object = None) -> Self:
         """Read the variable for the stack in `folder`. `check_variable` reports other values."""
         texts = {str(k): str(v) for k, v in as_mapping(given).items() if isinstance(v, str)}
         return cls(Path(os.path.abspath(folder)).parent.parent, texts, Notes.of(notes))

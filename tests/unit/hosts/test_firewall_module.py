@@ -1,7 +1,7 @@
 """New rules of a firewall are taken back by the host itself unless a new login confirms them."""
 
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Self
 
 import pytest
 
@@ -13,7 +13,7 @@ from ansible_collections.monsterstack.swarm.plugins.modules import _host_firewal
 class Host:
     """A module on a host: notes the programs that it starts, and moves files."""
 
-    last: ClassVar[Host]
+    last: ClassVar[Self]
 
     def __init__(self, loaded: bool) -> None:
         self.loaded = loaded

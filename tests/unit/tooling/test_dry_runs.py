@@ -32,7 +32,7 @@ def constants(tree):
 def words_of(node, known):
     """Return an argument's words. A word that only a run can tell is empty."""
     match node:
-        case ast.Constant(value=str(word)):
+        case ast.Constant(value=str() as word):
             return [word]
         case ast.Starred(value=inner):
             return words_of(inner, known)
