@@ -1,6 +1,6 @@
 ---
 cluster:
-default:
+default: "55269ed5"
 hosts:
 monitoring:
 one-server:
