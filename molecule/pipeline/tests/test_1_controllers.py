@@ -27,9 +27,8 @@ def test_new_credentials_lock_the_first_controller_out_until_it_gets_them(shop, 
         clone.succeed("apply", "--new-credentials")
         assert "credentials" in shop.change_nothing("apply", code=2).errors
     finally:
-        shutil.copytree(
-            clone.folder / "credentials", shop.folder / "credentials", dirs_exist_ok=True
-        )
+        shutil.rmtree(shop.folder / "credentials")
+        shutil.copytree(clone.folder / "credentials", shop.folder / "credentials")
     assert shop.registry_login(REGISTRY) != login
     assert shop.change_nothing("apply").changed == 0
     assert shop.files("/data") == UPLOADS  # with the new CA
@@ -41,6 +40,7 @@ def test_after_an_export_a_clone_needs_only_the_vault_password(shop, posts, tmp_
     clone = shop.clone(tmp_path / "shop")
     posts.clear()
     assert clone.change_nothing("apply").changed == 0
-    written = {file.name for file in clone.folder.glob("credentials/*")}
+    # Each controller derives the edge's key from the cluster's.
+    written = {file.name for file in clone.folder.glob("credentials/*")} - {"edge.key"}
     assert not [name for name in written if name.endswith(("key", "password"))]
     assert not [body for _path, _headers, body in posts if '"release"' in body]
