@@ -106,5 +106,6 @@ def test_production_outlives_staging(shop):
     shop.git("restore", "--source=without-staging", SETTINGS)
     shop.git("rm", "--ignore-unmatch", f"{VARIABLES}/00-env-{STAGING}.yml")
     shop.commit("Remove staging")
-    assert STAGING not in shop.node.run("docker service ls; docker volume ls")
+    # Production's image keeps the name under which staging has built it.
+    assert STAGING not in shop.node.run("docker service ls --format {{.Name}}; docker volume ls -q")
     assert (shop.tasks(), shop.files("/data")) == (tasks, UPLOADS)
