@@ -13,6 +13,8 @@ description:
     packet that nobody takes, long packets that must not be fragmented, and the engines' own gossip
     on 7946/udp.
   - What arrives is counted behind the host's firewall, in a raw socket.
+  - Of two nodes, one sends ESP only after the other's has arrived, so that the test opens no
+    stateful firewall.
   - From inside the network namespace of a task it resolves each service of the same networks and
     asks the service's address and each of its tasks.
   - Reads certificates, disks and memory. Changes nothing and installs nothing.

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable
 from itertools import permutations
 
 from ..model.addresses import is_ip
-from ..model.findings import Finding, error, warning
+from ..model.findings import Finding, error, notice, warning
 from ..model.ports import CLUSTER_PORT, GOSSIP_PORT
 from .doctor_case import Case, Explained, Pair
 
@@ -34,7 +34,8 @@ def blocked_channels(case: Case) -> dict[Pair, frozenset[str]]:
         received = case.checkups[receiver]["peers"].get(sender)
         if sent is None or received is None:
             continue
-        found = {kind for kind, count in ((DATA, "vxlan"), (ESP, "esp")) if not received[count]}
+        found = set() if received["vxlan"] else {DATA}
+        found |= {ESP} if sent["esp_sent"] and not received["esp"] else set()
         if {sender, receiver} <= members:
             found |= {GOSSIP_UDP} if not received["gossip"] else set()
             # A closed port proves that packets pass; _closed_ports reports it.
@@ -49,9 +50,11 @@ def blocked_channels(case: Case) -> dict[Pair, frozenset[str]]:
 
 def possible_channels(case: Case, pair: Pair) -> frozenset[str]:
     """Return the ports and protocols that were tested from one node to another."""
-    tcp = case.checkups[pair[0]]["peers"][pair[1]]["tcp"]
-    engine = {GOSSIP_UDP, *(f"{port}/tcp" for port in tcp)} if set(pair) <= case.members else set()
-    return frozenset({DATA, ESP} | engine)
+    sent = case.checkups[pair[0]]["peers"][pair[1]]
+    channels = {DATA, ESP} if sent["esp_sent"] else {DATA}
+    if set(pair) <= case.members:
+        channels |= {GOSSIP_UDP, *(f"{port}/tcp" for port in sent["tcp"])}
+    return frozenset(channels)
 
 
 def partitions(names: Collection[str], joined: Iterable[Pair]) -> list[set[str]]:
@@ -134,7 +137,27 @@ def check_paths(case: Case, explained: Explained) -> list[Finding]:
                 )
             level = warning if channels == {ESP} and not case.encrypted else error
             findings.append(level(where, text, remedy))
-    return findings + _closed_ports(case)
+    is_esp_blocked = any(ESP in channels for channels in blocked.values())
+    return findings + _closed_ports(case) + ([] if is_esp_blocked else _unproven_esp(case))
+
+
+def _unproven_esp(case: Case) -> list[Finding]:
+    """Name the nodes whose firewall may have passed ESP only as a response.
+
+    This is a notice, because a sound firewall looks the same while encrypted networks are in use.
+    """
+    names = [
+        name
+        for name, checkup in sorted(case.checkups.items())
+        if any(peer["esp"] for peer in checkup["peers"].values())
+        and not any(peer["esp_unasked"] for peer in checkup["peers"].values())
+    ]
+    text = (
+        "ESP passes now, but the test cannot tell whether a rule allows it. A stateful firewall "
+        "also passes it for ten minutes after the node has sent some. If your provider has a "
+        f"firewall, check that it allows {_channel_label(ESP, case.data_port)} from all nodes"
+    )
+    return [notice(", ".join(names), text)] if names and case.encrypted else []
 
 
 def _channel_label(channel: str, data_port: int) -> str:

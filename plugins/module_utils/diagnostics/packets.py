@@ -6,6 +6,10 @@ A raw IPv4 socket gets its copy of a packet after the host's input filter has le
 before the port's owner sees it. So the ports that the engine and the kernel hold can be probed, and
 a firewall on either side counts. Every real receiver discards the test packets: VXLAN without its I
 flag (RFC 7348, 5: "MUST be ignored"), ESP with an SPI that no association has.
+
+ESP has no ports, so a stateful firewall lets in a peer's ESP once its own node has sent some to
+that peer. Therefore only one node of a pair starts, and the other sends ESP only after it has
+received some. A blocked path then stays blocked, also for the next test.
 """
 
 from __future__ import annotations
@@ -22,6 +26,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..model.ports import GOSSIP_PORT
+from . import conntrack
 
 MAGIC = 0x6D737731
 SOURCE_PORT = 47891
@@ -47,7 +52,7 @@ USUAL_MTUS = (
     576,
 )
 
-_BODY = struct.Struct("!I4sH??")  # magic, sender, burst, done, acknowledged
+_BODY = struct.Struct("!I4sH???")  # magic, sender, burst, done, acknowledged, opened
 
 
 @dataclass(frozen=True)
@@ -55,25 +60,28 @@ class Probe:
     """The content of a test packet.
 
     `done` means that the sender has heard everything from all nodes. `acknowledged` means that it
-    has every kind of test packet from the receiver, including one of full size.
+    has every kind of test packet from the receiver, including one of full size. `opened` means
+    that it had sent ESP to the receiver before this test.
     """
 
     sender: str
     burst: int
     done: bool
     acknowledged: bool = False
+    opened: bool = False
 
     def body(self) -> bytes:
         sender = socket.inet_aton(self.sender)
-        return _BODY.pack(MAGIC, sender, self.burst % 65536, self.done, self.acknowledged)
+        flags = (self.done, self.acknowledged, self.opened)
+        return _BODY.pack(MAGIC, sender, self.burst % 65536, *flags)
 
 
 def read_body(data: bytes) -> Probe | None:
     """Return the probe in a packet's body, or None when it is something else."""
     if len(data) < _BODY.size:
         return None
-    magic, sender, burst, done, acknowledged = _BODY.unpack_from(data)
-    return Probe(socket.inet_ntoa(sender), burst, done, acknowledged) if magic == MAGIC else None
+    magic, sender, burst, *flags = _BODY.unpack_from(data)
+    return Probe(socket.inet_ntoa(sender), burst, *flags) if magic == MAGIC else None
 
 
 def vxlan_packet(probe: Probe, port: int, size: int = 0) -> bytes:
@@ -122,12 +130,27 @@ def sizes_for(mtu: int) -> list[int]:
     return [mtu, *(size for size in USUAL_MTUS if size < mtu)]
 
 
+def starts_towards(own: str, peers: Iterable[str]) -> set[str]:
+    """Return the peers to which this node sends ESP first: the next half of a ring of all nodes.
+
+    So every run chooses alike, and each of three or more nodes receives first from some peer.
+    """
+    ring = sorted({own, *peers}, key=socket.inet_aton)
+    at = ring.index(own)
+    count = (len(ring) - 1) // 2
+    if len(ring) % 2 == 0 and at < len(ring) // 2:
+        count += 1  # the node opposite
+    return {ring[(at + step) % len(ring)] for step in range(1, count + 1)}
+
+
 @dataclass
 class Peer:
     """The packets received from one other node, counted by kind.
 
     `largest` includes the IP header, `source` is the packets' source address, and `refused` has
-    this host's send errors.
+    this host's send errors. `starts` means that it is this node's turn to send ESP first, and
+    `opened` that it had sent some before the test (None: unknown). `esp_unasked` means that the
+    peer's ESP arrived before any went there, which proves a firewall's rule.
     """
 
     gossip: int = 0
@@ -138,6 +161,11 @@ class Peer:
     done: bool = False
     source: str | None = None
     refused: dict[str, str] = field(default_factory=dict)
+    starts: bool = False
+    opened: bool | None = False
+    esp_sent: bool = False
+    esp_unasked: bool = False
+    _has_opened: bool = field(default=False, repr=False)
     _last_burst: int = field(default=-1, repr=False)
     _acknowledged: bool = field(default=False, repr=False)
 
@@ -149,6 +177,9 @@ class Peer:
         self.source = seen.source
         self.done = self.done or seen.probe.done
         self._acknowledged |= seen.probe.acknowledged
+        self._has_opened |= seen.probe.opened
+        if seen.kind == "esp" and self.opened is False and not self.esp_sent:
+            self.esp_unasked = True
         if seen.kind == "vxlan":
             self.largest = max(self.largest, seen.length)
         if seen.probe.burst != self._last_burst:
@@ -172,18 +203,30 @@ class Peer:
         """Return whether enough bursts have arrived that one of them held the long packets."""
         return bool(self.vxlan and self.esp) and self.bursts > LONG_EVERY
 
-    def due(self, probe: Probe, port: int, sizes: Sequence[int]) -> list[tuple[str, bytes]]:
+    def _may_send_esp(self, is_late: bool) -> bool:
+        if self.esp or self.opened:
+            return True
+        # A peer that has opened its own firewall starts out of turn, and says so over VXLAN.
+        return self.starts and not self._has_opened and (bool(self.vxlan) or is_late)
+
+    def due(
+        self, probe: Probe, port: int, sizes: Sequence[int], is_late: bool = False
+    ) -> list[tuple[str, bytes]]:
         """Return the (kind, packet) pairs that this burst sends to the peer.
 
         A large cluster waits long for its gossip. Meanwhile a peer that has acknowledged the test
-        packets only needs this node's flags.
+        packets only needs this node's flags. With `is_late`, ESP waits no longer for the peer's
+        VXLAN, which may be blocked.
         """
-        probe = replace(probe, acknowledged=self.has_probes() and self.largest >= sizes[0])
+        acknowledged = self.has_probes() and self.largest >= sizes[0]
+        probe = replace(probe, acknowledged=acknowledged, opened=bool(self.opened))
         is_long = probe.burst % LONG_EVERY == 0
         packets = [("vxlan", vxlan_packet(probe, port))]
         if self._acknowledged:
             return packets if is_long or probe.done else []
-        packets.append(("esp", esp_packet(probe)))
+        if self._may_send_esp(is_late):
+            self.esp_sent = True
+            packets.append(("esp", esp_packet(probe)))
         return packets + [("long", vxlan_packet(probe, port, size)) for size in sizes if is_long]
 
 
@@ -274,11 +317,15 @@ class Exchange:
     def __init__(self, own: str, addresses: Iterable[str], data_port: int, mtu: int) -> None:
         self.own, self.data_port, self.sizes = own, data_port, sizes_for(mtu)
         self.peers = {address: Peer() for address in addresses}
+        for address in starts_towards(own, self.peers):
+            self.peers[address].starts = True
 
     def run(self, seconds: float) -> dict[str, Peer]:
         """Send and listen, and return what each peer sent. Raises OSError without root."""
         udp = _raw(socket.IPPROTO_UDP, udp_filter(self.data_port))
         esp = _raw(ESP, ESP_FILTER)
+        for address, peer in self.peers.items():
+            peer.opened = conntrack.has_sent(self.own, address, ESP)
         with udp, esp, selectors.DefaultSelector() as selector:
             for sock in (udp, esp):
                 selector.register(sock, selectors.EVENT_READ)
@@ -289,15 +336,18 @@ class Exchange:
                 if complete and all(peer.done for peer in self.peers.values()):
                     end = min(end, now + self.linger)
                 if now >= next_burst:
-                    self._send(udp, esp, Probe(self.own, burst, complete))
+                    self._send(udp, esp, Probe(self.own, burst, complete), now > seconds / 2)
                     burst, next_burst = burst + 1, now + self.interval
                 for key, _events in selector.select(max(0.0, min(next_burst, end) - now)):
                     self._receive(key.fileobj)
+        for address, peer in self.peers.items():
+            # A kernel that has missed this test's ESP would have missed earlier packets too.
+            peer.esp_unasked &= bool(conntrack.has_sent(self.own, address, ESP))
         return self.peers
 
-    def _send(self, udp: socket.socket, esp: socket.socket, probe: Probe) -> None:
+    def _send(self, udp: socket.socket, esp: socket.socket, probe: Probe, is_late: bool) -> None:
         for address, peer in self.peers.items():
-            for kind, packet in peer.due(probe, self.data_port, self.sizes):
+            for kind, packet in peer.due(probe, self.data_port, self.sizes, is_late):
                 peer.send(esp if kind == "esp" else udp, address, kind, packet)
 
     def _receive(self, sock: Any) -> None:

@@ -14,6 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.pac
     note,
     read_packet,
     sizes_for,
+    starts_towards,
     udp_filter,
     vxlan_packet,
 )
@@ -139,7 +140,7 @@ LINKS = {
 @pytest.mark.parametrize(("mtu", "blocked", "start", "retries"), LINKS.values(), ids=LINKS)
 def test_a_sender_stops_only_when_all_its_packets_have_arrived(mtu, blocked, start, retries):
     """Only the direction from a to b is impaired."""
-    at_a, at_b = Peer(), Peer()
+    at_a, at_b = Peer(), Peer(starts=True)
     for burst in range(start, 21):
         probe = Probe(PROBE.sender, burst, False)
         sent = at_a.due(probe, PORT, sizes_for(1500))
@@ -150,6 +151,14 @@ def test_a_sender_stops_only_when_all_its_packets_have_arrived(mtu, blocked, sta
     assert (at_b.largest, at_b.has_probes()) == (mtu, not blocked)
     assert (at_a.largest, at_a.has_probes()) == (1500, True)
     assert {kind for kind, _data in sent} == ({"vxlan", "esp", "long"} if retries else {"vxlan"})
+
+
+@pytest.mark.parametrize("count", range(2, 9))
+def test_one_node_of_each_pair_starts_and_each_of_three_or_more_receives_first(count):
+    nodes = {f"10.0.0.{8 + number}" for number in range(count)}
+    pairs = [(own, peer) for own in nodes for peer in starts_towards(own, nodes - {own})]
+    assert len(pairs) == len(set(map(frozenset, pairs))) == count * (count - 1) // 2
+    assert {peer for _own, peer in pairs} == (nodes if count > 2 else {"10.0.0.9"})
 
 
 def run_filter(code: list[tuple[int, int, int, int]], packet: bytes) -> bool:
