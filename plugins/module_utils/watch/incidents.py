@@ -25,13 +25,21 @@ class Problem:
 
 @dataclass(frozen=True)
 class Observation:
-    """What one look has found, by key. The `unknown` keys could not be checked."""
+    """What one look has found, by key.
+
+    The `unknown` keys could not be checked, nor could those that begin with one of `failed`.
+    """
 
     problems: dict[str, Problem] = field(default_factory=dict)
     unknown: frozenset[str] = frozenset()
+    failed: tuple[str, ...] = ()
 
     def __or__(self, other: Observation) -> Observation:
-        return Observation(self.problems | other.problems, self.unknown | other.unknown)
+        unknown, failed = self.unknown | other.unknown, self.failed + other.failed
+        return Observation(self.problems | other.problems, unknown, failed)
+
+    def has_missed(self, key: str) -> bool:
+        return key in self.unknown or key.startswith(self.failed)
 
 
 @dataclass(frozen=True)
@@ -55,9 +63,11 @@ def advanced(
     now: int,
 ) -> dict[str, Incident]:
     """Send what is due, and return the open incidents. A failed message stays due."""
-    result = {key: one for key, one in incidents.items() if key in seen.unknown}
+    result = {key: one for key, one in incidents.items() if seen.has_missed(key)}
     for key, problem in seen.problems.items():
         incident = incidents.get(key, Incident(problem.title, now))
+        if incident.title != problem.title:  # such as an overdue backup that has now failed
+            incident = Incident(problem.title, incident.since)
         event = _event(key, problem.title, problem.text, succeeded=False)
         due = receivers if now - incident.since >= problem.patience else ()
         waiting = [one for one in due if fingerprint(one) not in incident.told]

@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Decide which backups, routes and services have a problem.
+"""Decide which backups, nodes, routes and services have a problem.
 
 The texts quote no error, because an error may quote the application's data.
 """
@@ -12,6 +12,8 @@ from collections.abc import Collection, Mapping, Sequence
 
 from ..model import stopped
 from ..model.api import Api
+from ..model.node_names import node_name
+from ..model.nodes import MAINTENANCE
 from ..model.run_labels import labels_of
 from ..rollout import exits
 from ..rollout.route_result import BROKEN, NOT_REACHED, RouteResult, State
@@ -21,6 +23,10 @@ from .incidents import Observation, Problem
 
 # The timer runs once a minute, so this is the third look after the first. A restart is shorter.
 DOWN_SECONDS = 170
+# A server's reboot takes longer than a service's restart.
+NODE_SECONDS = 290
+# A node that does not return from its maintenance is dead too.
+MAINTENANCE_SECONDS = 1790
 # A task that keeps crashing runs for a moment each time.
 STABLE_SECONDS = 30
 # PostgreSQL repeats a failed backup, and a new cluster has none at first.
@@ -62,6 +68,47 @@ def of_postgres(node: str, report: Api | None) -> Observation:
     return Observation(
         {rule: Problem(POSTGRES_RULES[rule], DOCTOR, POSTGRES_SECONDS) for rule in failing}
     )
+
+
+def of_leader(node: str, swarm: Api | None, leader: str) -> Observation:
+    """Find a manager without a leader, which nobody else may be left to report.
+
+    `swarm` is from the engine's /info, if it has responded. `leader` is the leader's ID, or empty.
+    """
+    if not swarm:
+        return Observation(unknown=frozenset({f"leader/{node}"}))
+    state = swarm.get("LocalNodeState")
+    if state == "locked":
+        title, text = f"{node} is locked", "To unlock it, run: monsterstack apply"
+    elif state == "error" or (swarm["ControlAvailable"] and not leader):
+        title = f"{node} finds no leader"
+        text = f"The managers have lost their quorum, or {node} is cut off from them. {DOCTOR}"
+    else:
+        return Observation()
+    return Observation({f"leader/{node}": Problem(title, text, NODE_SECONDS)})
+
+
+def _is_up(node: Api) -> bool:
+    is_voting = (node.get("ManagerStatus") or {}).get("Reachability") != "unreachable"
+    return bool(node["Status"]["State"] == "ready" and is_voting)
+
+
+def of_nodes(nodes: Sequence[Api]) -> Observation:
+    """Find the nodes that are down. A reinstalled machine's stale node does not count."""
+    up = {node_name(node) for node in nodes if _is_up(node)}
+    problems, unknown = {}, set()
+    for node in nodes:
+        if (name := node_name(node)) in up:
+            continue
+        is_manager, is_planned = bool(node.get("ManagerStatus")), MAINTENANCE in labels_of(node)
+        # A worker that its operator has drained may be off. The quorum needs a drained manager.
+        if node["Spec"].get("Availability") == "drain" and not (is_manager or is_planned):
+            unknown.add(f"node/{name}")
+            continue
+        text = f"The leader does not reach this {'manager' if is_manager else 'worker'}. {DOCTOR}"
+        patience = MAINTENANCE_SECONDS if is_planned else NODE_SECONDS
+        problems[f"node/{name}"] = Problem(f"{name} is down", text, patience)
+    return Observation(problems, frozenset(unknown))
 
 
 def is_off(service: Api) -> bool:
