@@ -1,5 +1,6 @@
 ---
-requires_ansible: ">=2.22.0"
+# 2.23 drops the nodes' Python 3.9, and may change the internals that plugin_utils/_compat.py uses.
+requires_ansible: ">=2.22.0,<2.23.0"
 
 # For module_defaults: what is set for a group holds for each of its modules.
 action_groups:

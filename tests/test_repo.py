@@ -146,10 +146,13 @@ def test_galaxy_brings_a_community_docker_for_docker_29(version: str, taken: boo
     assert meets_requirements(version, wanted) is taken
 
 
-def test_the_oldest_ansible_is_the_one_that_is_tested() -> None:
-    oldest = re.search(r"^ansible-core==(\d+\.\d+)\.\d+ ", lock(), re.M)
-    assert oldest is not None
-    assert load("meta/runtime.yml")["requires_ansible"] == f">={oldest[1]}.0"
+def test_only_the_tested_series_of_ansible_is_supported() -> None:
+    tested = re.search(r"^ansible-core==(\d+)\.(\d+)\.\d+ ", lock(), re.M)
+    assert tested is not None
+    series, following = f"{tested[1]}.{tested[2]}", f"{tested[1]}.{int(tested[2]) + 1}"
+    assert load("meta/runtime.yml")["requires_ansible"] == f">={series}.0,<{following}.0"
+    assert f'"ansible-core>={series},<{following}"' in (ROOT / "pyproject.toml").read_text()
+    assert f"'ansible-core=={series}.*'" in (ROOT / "docs/install.md").read_text()
 
 
 def lock(name: str = "requirements.txt") -> str:
