@@ -39,6 +39,7 @@ __scheduled_jobs_sources:
   - model/modes.py
   - model/networks.py
   - model/node_names.py
+  - model/nodes.py
   - model/passwords.py
   - model/placement.py
   - model/private_site.py
@@ -71,6 +72,7 @@ __scheduled_jobs_sources:
   - watch/incidents.py
   - watch/problems.py
   - watch/program.py
+  - watch/store.py
 __scheduled_jobs_origins: "{{ [role_path ~ '/../../plugins/module_utils/'] | product(__scheduled_jobs_sources) | map('join') | list
   + [role_path ~ '/files/'] | product(__scheduled_jobs_units) | map('join') | list }}"
 __scheduled_jobs_unit_files: "{{ ['/etc/systemd/system/'] | product(__scheduled_jobs_units) | map('join') | list }}"

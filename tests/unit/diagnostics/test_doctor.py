@@ -108,6 +108,8 @@ class Cluster:
                 other: {
                     "vxlan": 9,
                     "esp": 9,
+                    "esp_sent": True,
+                    "esp_unasked": True,
                     "gossip": 2,
                     "largest": 1500,
                     "source": ADDRESSES[other],
