@@ -35,7 +35,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 import time
 from collections.abc import Callable, Mapping
 from contextlib import closing
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from functools import partial
 from typing import Any
 
@@ -53,7 +53,7 @@ from ..module_utils.model.api import Api
 from ..module_utils.records.store import look_at_releases
 from ..module_utils.records.stored import current_record
 from ..module_utils.rollout import time_limits
-from ..module_utils.rollout.route_result import RouteResult
+from ..module_utils.rollout.route_result import RouteResult, State
 from ..module_utils.rollout.verdict import Watch
 from ..module_utils.rollout.waiting import Wait
 
@@ -79,8 +79,14 @@ def switch(
 
 def responses(engine: Engine, stack: str) -> list[RouteResult]:
     site = Site.read(engine)
+    routes = [route for route in site.routes if route.stack == stack and route.is_checked]
     with closing(Client(engine, None)) as client:
-        return client.request_all(site, [route for route in site.routes if route.stack == stack])
+        results = client.request_all(site, routes)
+    # gRPC responds with 200 to every call, also to one that fails.
+    return [
+        replace(result, state=State.UNCHECKED) if route.is_grpc and result.status == 200 else result
+        for route, result in zip(routes, results)
+    ]
 
 
 def run(engine: Engine, params: Api) -> Rehearsal:
@@ -102,7 +108,7 @@ def run(engine: Engine, params: Api) -> Rehearsal:
         progress.event("returning to the new images")
         for line in switch(engine, stack, {name: staging[name]["image"] for name in images}, keep):
             progress.event(line)
-    return rehearsal.judged(current["number"], jobs, failed, new, old)
+    return rehearsal.judged(current["number"], jobs, failed, new, old, images)
 
 
 def main() -> None:

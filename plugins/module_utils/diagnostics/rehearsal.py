@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ..images.server_versions import version_of
@@ -20,9 +20,10 @@ class Rehearsal:
     release: int  # production's
     jobs: dict[str, float]  # their seconds
     can_roll_back: bool | None
-    requested: list[str] = field(default_factory=list)
+    requested: list[str] = field(default_factory=list)  # the URLs that gave a 2xx
     problems: list[str] = field(default_factory=list)
     has_other_images: bool = True
+    unproven: list[str] = field(default_factory=list)  # routed services without evidence
 
     def lines(self) -> list[str]:
         seconds = max(1, round(sum(self.jobs.values())))
@@ -31,7 +32,9 @@ class Rehearsal:
         if not self.has_other_images:
             return [f"{timed} {release} has the same images, so there is no rollback to try."]
         if self.can_roll_back is None:
-            return [f"{timed} {release} starts after it, but no route shows whether it works."]
+            what = f"its {', '.join(self.unproven)}" if self.requested else "it"
+            verb = "work" if self.requested and len(self.unproven) > 1 else "works"
+            return [f"{timed} {release} starts after it, but no route shows whether {what} {verb}."]
         if self.can_roll_back:
             tried = f"With production's images, these respond: {', '.join(self.requested)}"
             return [tried, f"{timed} {release} still works after it, so you can roll back."]
@@ -60,17 +63,35 @@ def judged(
     failed: Sequence[str],
     new: Sequence[RouteResult],
     old: Sequence[RouteResult],
+    tried: Collection[str] | None = None,
 ) -> Rehearsal:
-    """`failed` describes the services that did not start with production's images."""
+    """`failed` describes the services that did not start with production's images.
+
+    Only a 2xx is evidence, because other responses rarely read a table. Each routed service among
+    those that were `tried` with another image needs one; None stands for all services.
+    """
     expected = {result.url: result for result in new}
-    checked = [result for result in old if result.state is not State.UNCHECKED]
     problems = list(failed)
-    for result in checked:
-        other = expected.get(result.url)
-        is_same = other and (other.state, other.status) == (result.state, result.status)
-        is_refusal = result.status < 500 and result.status != 0
-        if not (result.state is State.OK or (is_same and is_refusal)):
+    for result in old:
+        if result.state is not State.UNCHECKED and _is_worse(result, expected.get(result.url)):
             response = f"the status {result.status}" if result.status else "no response"
             problems.append(f"{result.url} gives {response} with production's images.")
-    verdict = False if problems else True if checked and len(checked) == len(old) else None
-    return Rehearsal(release, dict(jobs), verdict, [result.url for result in checked], problems)
+    good = [result for result in old if _is_success(result)]
+    routed = {result.service for result in old if tried is None or result.service in tried}
+    unchecked = {result.service for result in old if result.state is State.UNCHECKED}
+    unproven = sorted(unchecked | (routed - {result.service for result in good}))
+    verdict = False if problems else True if good and not unproven else None
+    requested = [result.url for result in good]
+    return Rehearsal(release, dict(jobs), verdict, requested, problems, unproven=unproven)
+
+
+def _is_success(result: RouteResult) -> bool:
+    return result.state is State.OK and 200 <= result.status < 300
+
+
+def _is_worse(old: RouteResult, new: RouteResult | None) -> bool:
+    """Return whether production's image fails on a route, or responds worse than the new one."""
+    if new and _is_success(new):
+        return not _is_success(old)
+    is_same = new and (new.state, new.status) == (old.state, old.status)
+    return not (old.state is State.OK or (is_same and 0 < old.status < 500))
