@@ -20,6 +20,7 @@ from collections.abc import Callable, Iterator
 from benchmarks.suite_lab import use_lab
 from tests.machines import servers
 from tests.machines.cluster import Node, cluster, note
+from tests.machines.command import monsterstack
 
 SHOP = servers.Shop()
 FILE = "/uploads/large"
@@ -33,7 +34,8 @@ FILL = (
 
 def set_up(bucket: str) -> None:
     """Add staging to the deployed project, and back it up to `bucket`."""
-    SHOP.succeed("add-staging", f"staging.{SHOP.domain}")
+    added = monsterstack(SHOP.folder, "add-staging", f"staging.{SHOP.domain}", public=False)
+    assert added.code == 0, added.output
     SHOP.succeed("deploy", "--stack", "shop-staging")
     SHOP.succeed("add-backups", bucket, env=servers.LOGIN)
 

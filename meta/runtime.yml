@@ -17,6 +17,7 @@ action_groups:
     - _host_info
     - _image_info
     - _images_supply
+    - _instance_openings
     - _job_absent
     - _node_archive
     - _node_certificate

@@ -6,7 +6,6 @@
   vars:
     preflight_operation: volume_load
     preflight_cluster: true
-    preflight_lock: cluster
 
 - name: Load production's data
   hosts: managers:~(managers|workers)$
@@ -24,6 +23,28 @@
     - name: Leave out hosts that are not in the cluster
       ansible.builtin.meta: end_host
       when: inventory_hostname not in __present
+
+    # Production is only read, and a load may take hours. So only the instance is locked.
+    - name: Lock the instance
+      monsterstack.swarm._stack_lock:
+        stack: "{{ __stack }}"
+        state: taken
+        wait: "{{ __lock_wait }}"
+      register: __locked
+      delegate_to: "{{ preflight_plan.primary }}"
+      run_once: true
+
+    - name: Gather the facts again if another run has worked meanwhile
+      ansible.builtin.include_role:
+        name: monsterstack.swarm.preflight
+        tasks_from: look.yml
+      when: __locked.others_worked | default(false)
+
+    - name: Reject an instance that strangers could get the data from
+      monsterstack.swarm._instance_openings:
+        stack: "{{ __stack }}"
+      delegate_to: "{{ preflight_plan.primary }}"
+      run_once: true
 
     - name: Back production up
       monsterstack.swarm._volume_backup:
@@ -102,8 +123,15 @@
             refresh: "{{ __plan.remote }}"
           when: __own | length > 0 or __plan.remote | length > 0
 
-    - name: Start the services and unlock the cluster
+    - name: Start the services
       ansible.builtin.import_tasks: tasks/volumes_resume.yml
+
+    - name: Unlock the instance
+      monsterstack.swarm._stack_lock:
+        stack: "{{ __stack }}"
+        state: released
+      delegate_to: "{{ preflight_plan.primary }}"
+      run_once: true
 
     - name: Print the result
       monsterstack.swarm.say:

@@ -174,7 +174,8 @@ class ActionModule(ControllerAction):
             wrong = backups.check_backup(given, writing="backup.yml" in (run or ()))
             findings += named("inventory-variables", wrong)
         instances = {one.name: one.folder for one in entries if one.name != one.folder}
-        about = Asked(typed, stack, nodes, groups, unknown, playbooks, instances)
+        outside = next((one.outside for one in entries if one.name == stack.name), None)
+        about = Asked(typed, stack, nodes, groups, unknown, playbooks, instances, outside)
         if said := rejections("command-line", [*findings, *refusals(operation, about)]):
             return printing.refuse(self, said)
         return {"changed": False, "typed": sorted(typed)}

@@ -399,7 +399,7 @@ def _plan_from_facts(
     if not standing or request.config.recreate or request.config.repeats_jobs:
         return None
     config, comparison = request.config, decode(Comparison, standing)
-    digest = given_sha256(text, config.before, config.volumes, config.schedule)
+    digest = given_sha256(text, config.before, config.volumes, config.schedule, config.outside)
     relay_moves = comparison.relay_nodes not in ("", (config.edge or {}).get("nodes"))
     if relay_moves or comparison.given_sha256 != digest:
         return None

@@ -15,7 +15,7 @@ from typing import Any
 
 from ..dialect import images as dialect_images
 from ..dialect import renewed, upstreams
-from ..edge import isolation, pause_notice
+from ..edge import isolation, outside, pause_notice
 from ..edge.isolation import DigestOf, Move
 from ..engine import host, stack_client
 from ..engine.client import Engine, short_name, stack_filter
@@ -102,6 +102,7 @@ class Options:
     is_marked: bool = False  # the definition has `private`
     consent: Consent = Consent.NONE
     gate_before: Gate | None = None
+    outside: bool | None = None  # see StackConfig
 
 
 @dataclass(frozen=True)
@@ -239,9 +240,14 @@ def _recorded_release(
 def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = None) -> Comparison:
     stack, options = view.stack, view.options
     text, volume_options = options.compose_text or "", options.volumes
-    given_sha256 = history.given_sha256(text, options.jobs, volume_options, options.schedule)
+    given_sha256 = history.given_sha256(
+        text, options.jobs, volume_options, options.schedule, options.outside
+    )
     given, warnings = stack_client.parse_output(*tools.stack_config(text))
     written = given = jobs.with_conditions(given, text)
+    closing = _closing(view, given)
+    given = outside.closed(stack, given) if closing.is_closed else outside.opened(given)
+    view = replace(view, options=replace(options, recreate=[*options.recreate, *closing.recreated]))
     given = _with_encryption(view, view.gated(given, options.restores))
     given, port_findings, port_lines = _with_private_ports(view, text, given)
     given = _with_schedules(view, _with_images(view, given, tools), tools)
@@ -258,7 +264,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     else:
         given = restarts.translated(given, [*names, *adopted])
         given = start_checks.carried_over(given, recorded)
-    isolated = _isolated(view, given, digest_of)
+    isolated = _isolated(view, given, digest_of, closing.is_closed)
     given = isolated.document
     if not options.restores:
         staying = [
@@ -292,8 +298,11 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         for name, lines in drifted.items():
             entries[name]["by_hand"] = lines
     comparison = _compare_document(view, document, entries, found, steps)
+    # A first release that has failed may need outside addresses, and has nothing to lose.
+    unasked = closing.rejections(stack, options.recreate) if good else []
     return replace(
         comparison,
+        rejections=unasked or comparison.rejections,
         gate_before=None if view.gate.privacy is Privacy.UNROUTED else encode(view.gate),
         text=text,
         compose=document,
@@ -308,6 +317,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         plan_lines=[
             *comparison.plan_lines,
             *gate.plan_lines(view.gate, document),
+            *closing.lines(),
             *dialect.plan_lines(given, {name: entry["action"] for name, entry in entries.items()}),
             *image_volumes.plan_lines(isolated.document, given),
             *pause_notice.lines(stack, document, entries, recorded, len(view.snapshot.nodes)),
@@ -316,6 +326,14 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         ],
         steps=isolated.steps + comparison.steps,
     )
+
+
+def _closing(view: _StackView, given: Api) -> outside.Change:
+    """Decide whether the stack is closed after the release. A recorded one changes nothing."""
+    services = view.snapshot.services
+    networks = view.engine.get("/networks", filters=stack_filter(view.stack)) if services else ()
+    allowed = None if view.options.restores and services else view.options.outside
+    return outside.decided(view.stack, allowed, given, services, networks)
 
 
 def _with_encryption(view: _StackView, given: dict[str, Any]) -> dict[str, Any]:
@@ -399,7 +417,9 @@ def _with_schedules(view: _StackView, given: Api, tools: Tools) -> dict[str, Any
     )
 
 
-def _isolated(view: _StackView, given: Api, digest_of: DigestOf | None) -> isolation.Isolation:
+def _isolated(
+    view: _StackView, given: Api, digest_of: DigestOf | None, is_closed: bool
+) -> isolation.Isolation:
     """Return the compose file with its relay."""
     stack, edge = view.stack, view.options.edge
     if not edge or not relay.memberships(given):
@@ -417,6 +437,7 @@ def _isolated(view: _StackView, given: Api, digest_of: DigestOf | None) -> isola
         isolation.with_running_image(relay.Edge(**edge), services, digest_of),
         current,
         view.options.move,
+        is_closed,
     )
 
 

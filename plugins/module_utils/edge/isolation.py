@@ -19,6 +19,7 @@ from ..release import deployable, task_spec
 from ..rollout import time_limits
 from ..stackfile import compose, relay, routes
 from ..stackfile.relay import RELAY, Edge, Listener, Membership
+from . import outside
 
 Document = Mapping[str, Any]
 DigestOf = Callable[[str], str]  # asks an image's registry, and returns "" without a response
@@ -78,8 +79,13 @@ def with_running_image(
     return edge  # the stack's next release adds the digest
 
 
-def isolate(stack: str, given: Document, edge: Edge, current: Current, move: Move) -> Isolation:
-    """Put a relay into a normalised compose file, as far as this release may."""
+def isolate(
+    stack: str, given: Document, edge: Edge, current: Current, move: Move, is_closed: bool = False
+) -> Isolation:
+    """Put a relay into a normalised compose file, as far as this release may.
+
+    With `is_closed`, the relay's network gives the services no way to outside addresses.
+    """
     written = relay.without_relay(given)
     wanted = _listeners(stack, written)
     if not wanted or not relay.fits(stack, written):
@@ -95,7 +101,8 @@ def isolate(stack: str, given: Document, edge: Edge, current: Current, move: Mov
         if not current.ports and not any(one.own for one in layout.values()):
             return written
         body = _relay(stack, written, edge, current, renew)
-        return relay.with_relay(stack, written, layout, body, edge)
+        relayed = relay.with_relay(stack, written, layout, body, edge)
+        return outside.closed(stack, relayed) if is_closed else relayed
 
     replaced = _replaced(built(kept, renew=False), current)
     moving = _moving(written, replaced, move)

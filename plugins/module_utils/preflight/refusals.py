@@ -66,6 +66,7 @@ class Asked:
     unknown: Sequence[str] = ()
     playbooks: Collection[str] = ()
     instances: Mapping[str, str] = field(default_factory=dict)  # their stacks, by their names
+    outside: bool | None = None  # that key of the stack's entry
 
     @property
     def named(self) -> list[str]:
@@ -373,6 +374,13 @@ def _volume_restore_file(asked: Asked) -> list[str]:
 def _into_instance(asked: Asked) -> list[str]:
     """Production's data goes only into a further instance of its stack."""
     name = asked.stack.name
+    if name in asked.instances and asked.outside is None:
+        return [
+            f"The entry of {name} in `stacks` does not say whether its services may reach outside "
+            "addresses. With production's data, they could send mail and call webhooks. To allow "
+            "that, write `outside: true` there. Otherwise write `outside: false`, and run: "
+            f"ansible-playbook rolling_update.yml -e stack={name}"
+        ]
     if name in asked.instances:
         return _recover(asked)
     own = [f"-e stack={one}" for one, origin in asked.instances.items() if origin == name]

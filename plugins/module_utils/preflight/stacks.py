@@ -24,7 +24,7 @@ from ..stackfile.routes import EDGE
 from .words import NAME_PATTERN
 
 LIST = "stacks"
-KEYS = ("name", "from", "env", "domain", "shared", "lint", "private")
+KEYS = ("name", "from", "env", "domain", "shared", "lint", "private", "outside")
 # The extra variables that apply to a single stack.
 OF_ONE = ("tag", "services")
 
@@ -35,7 +35,8 @@ class Listed:
     for a further instance of another stack. `env` has the stack file's variables, and `domain`
     replaces the host of its first route. `shared` names what an instance may have in common with
     its stack, and `errors` are the lint rules that only this entry raises to errors. `private`
-    replaces that key of the definition."""
+    replaces that key of the definition, and `outside` says whether the services may reach outside
+    addresses."""
 
     name: str
     folder: str
@@ -44,6 +45,7 @@ class Listed:
     shared: Sequence[str] = ()
     errors: Sequence[str] = ()
     private: bool | None = None
+    outside: bool | None = None
 
 
 def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
@@ -71,7 +73,8 @@ def read_stacks(value: Any) -> tuple[list[Listed], list[Finding]]:
             shared = tuple(given.get("shared") or ())
             errors = tuple((given.get("lint") or {}).get("errors") or ())
             domain, private = str(given.get("domain", "")), given.get("private")
-            stacks.append(Listed(name, folder, env, domain, shared, errors, private))
+            outside = given.get("outside")
+            stacks.append(Listed(name, folder, env, domain, shared, errors, private, outside))
     return stacks, findings
 
 
@@ -136,8 +139,11 @@ def _check(where: str, given: Mapping[str, Any]) -> list[Finding]:
     if "domain" in given and not (isinstance(given["domain"], str) and is_host(given["domain"])):
         remedy = "Write it like staging.example.com."
         findings.append(error(f"{where}.domain", "it is no host name", remedy))
-    if not isinstance(given.get("private", False), bool):
-        findings.append(error(f"{where}.private", "it is not true or false", "Write one of them."))
+    findings += [
+        error(f"{where}.{key}", "it is not true or false", "Write one of them.")
+        for key in ("private", "outside")
+        if not isinstance(given.get(key, False), bool)
+    ]
     if not isinstance(given.get("env") or {}, Mapping):
         findings.append(
             error(f"{where}.env", "it is not a dictionary", "Write NAME: value below it.")

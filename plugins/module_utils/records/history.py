@@ -47,12 +47,14 @@ def given_sha256(
     jobs: Iterable[str] = (),
     volumes: Api | None = None,
     schedule: Api | None = None,
+    outside: bool | None = None,
 ) -> str:
-    """Hash a compose file's text, jobs, volume settings and schedule, to detect changes without
-    Docker's client."""
+    """Hash a compose file's text, jobs, volume settings, schedule and key `outside`, to detect
+    changes without Docker's client."""
     # Recorded hashes have the empty list.
     parts = [text, sorted(jobs), *([volumes, []] if volumes else [])]
-    return sha256([*parts, schedule] if schedule else parts)
+    later = [*([schedule] if schedule else []), *([] if outside is None else [outside])]
+    return sha256([*parts, *later])
 
 
 def spec_hash(spec: Api) -> str:

@@ -17,8 +17,9 @@ from ..stackfile.routes import EDGE
 
 COMMAND = "ansible-playbook playbooks/recover.yml"
 SECRETS = (
-    "This is a rehearsal, but the application has production's secrets. It can send mail, take "
-    "payments, and change external databases and storage."
+    "This is a rehearsal. The applications have production's secrets, so they reach no outside "
+    "address, unless their entries in `stacks` have `outside: true`. Each release names the "
+    "services that a port or a shared network leaves open."
 )
 LIMITS = (
     "This swarm only reads the backups, runs no scheduled jobs, sends no alerts, and orders no "

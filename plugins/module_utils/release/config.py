@@ -51,6 +51,7 @@ class StackConfig:
     public_ports: dict[str, Any] = field(default_factory=dict)
     private: bool = False  # a site that does not run yet starts private
     consent: Consent = Consent.NONE
+    outside: bool | None = None  # the services may reach outside addresses; None: as they run
     is_preview: bool = False  # a further instance of another stack
     recorded: int = 0
     values_only: Places | None = None  # the running release changes only in these places

@@ -94,7 +94,7 @@ def find(
         full = network["Name"]
         if full not in wanted or not (keys := differences(wanted[full], network)):
             continue
-        users = [entry for entry in services if _uses(entry, network)]
+        users = [entry for entry in services if uses(entry, network)]
         mine = sorted(name for name, entry in own.items() if entry in users)
         # Otherwise it stays, and the lint rule network-changed reports it.
         if len(mine) == len(users) and not guarded.intersection(mine):
@@ -190,7 +190,7 @@ def own_networks(stack: str, parsed: compose.Compose) -> dict[str, tuple[str, Ap
     }
 
 
-def _uses(service: Api, network: Api) -> bool:
+def uses(service: Api, network: Api) -> bool:
     spec = service["Spec"]
     attached = spec["TaskTemplate"].get("Networks") or spec.get("Networks") or ()
     return any(one["Target"] in (network["Id"], network["Name"]) for one in attached)

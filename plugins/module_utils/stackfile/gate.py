@@ -123,7 +123,8 @@ def _labels(stack: str, own: Mapping[str, str], allow: str) -> dict[str, str]:
     lower = {name.lower(): value for name, value in own.items()}
     for router, rule in rules_of(own).items():
         route = f"traefik.http.routers.{router}"
-        shared = {"priority": str(routes.priority(lower, router) + 1), "service": "pages@file"}
+        rank = routes.priority(lower, router) + 1
+        shared = {"priority": str(rank), "service": routes.PAGES_SERVICE}
         if points := lower.get(f"{route}.entrypoints"):
             shared["entrypoints"] = points
         for ending, condition, used in (

@@ -34,6 +34,8 @@ from .route_values import (
 EDGE = "edge"  # the stack and the network
 # Followed by a container port that is reached through the edge alone, and so is not published.
 EDGE_ONLY = "monsterstack.swarm.edge-only."
+PAGES_SERVICE = "pages@file"  # the edge's maintenance page
+WHOLE_SITE = r"^https?://[^/]+/(.*)"  # what the middleware of a redirect matches
 _REST = "_rest"  # the suffix of the router for /admin.php, beside a stripped /admin with a login
 _BALANCED = re.compile(r"traefik\.(?:swarm|docker)\.lbswarm", re.IGNORECASE)
 _STICKY = re.compile(
@@ -166,7 +168,7 @@ def _route(name: str, route: Mapping[str, Any]) -> dict[str, str]:
         )
     if target := typed(str(route.get("redirect") or "")):
         target = f"[{target}]" if ":" in target else target
-        options = {"regex": r"^https?://[^/]+/(.*)", "replacement": f"https://{target}/${{1}}"}
+        options = {"regex": WHOLE_SITE, "replacement": f"https://{target}/${{1}}"}
         if _true(route.get("permanent")):
             options["permanent"] = "true"  # 301 for a GET, else 308
         add("redirect", {f"redirectregex.{key}": value for key, value in options.items()})
@@ -272,7 +274,7 @@ def closed(
             # Brackets make the rule differ from the stack's, which no other service may have.
             f"{router}.rule": f"({rule}){exempt}",
             f"{router}.priority": str(rank),
-            f"{router}.service": "pages@file",
+            f"{router}.service": PAGES_SERVICE,
         }
         if message:
             labels[f"{router}.middlewares"] = name

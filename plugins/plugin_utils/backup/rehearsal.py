@@ -1,12 +1,13 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Give the bundled stacks a rehearsal's values in every run, whatever the inventory says."""
+"""Give the bundled stacks a rehearsal's values in every run, and close the other stacks."""
 
 from collections.abc import Mapping
 from typing import Any
 
 from ansible.template import Templar
 
+from ...module_utils.model import bundled
 from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.recovery.plan import rehearsed
 from ..runtime.variables import Variables
@@ -29,6 +30,16 @@ def is_on(values: Variables) -> bool:
         if "ports" in facts:  # this manager has listed the swarm's objects
             return bool((facts.get("recovery") or {}).get("is_rehearsal"))
     return False
+
+
+def closes(values: Variables, stack: str, folder: str) -> bool:
+    """Return whether a rehearsal keeps a stack from outside addresses.
+
+    The bundled stacks stay open, because PostgreSQL must read its repository.
+    """
+    known = bundled.describe(stack)
+    is_namesake = bool(known.marker) and not known.is_in(folder)
+    return (known.purpose is bundled.Purpose.APPLICATION or is_namesake) and is_on(values)
 
 
 def applied(templar: Templar, stack: str, env: Any) -> Any:

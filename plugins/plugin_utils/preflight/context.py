@@ -17,6 +17,7 @@ from ansible.template import Templar
 
 from ...module_utils.backup import archive_plan
 from ...module_utils.dialect.supplied import Places
+from ...module_utils.edge import outside
 from ...module_utils.images import promotion
 from ...module_utils.images.resolution import image_references, path_in_registry, wanted_images
 from ...module_utils.jobs.schedules import without_replicas
@@ -65,7 +66,7 @@ from ..release.resolved_stack import ResolvedStack
 from ..runtime.variables import Variables
 from ..stackfile import plain_stacks
 from ..stackfile.documents import complete_stack, compose_document
-from ..stackfile.selection import asked_stack, content_of, defined, listed_stacks
+from ..stackfile.selection import asked_stack, content_of, defined, entry_of, listed_stacks
 from ..staging_env import lint as staging_lint
 
 DEFAULT_STACK = "monsterstack"
@@ -355,6 +356,7 @@ class Context:
             cluster={} if values.get("release_do") == "adopt" else self.for_template,
             schedule=stack.definition.schedule,
             consent=self._consent,
+            outside=self._outside,
             is_preview=asked.name != asked.folder,
             recorded=stack.recorded["number"] if recorded else 0,
             values_only=self._value_places,
@@ -375,6 +377,14 @@ class Context:
             is_update=pulls and not self.run.services,
             pipeline=whole(values.get("pipeline_number", 0)),
         )
+
+    @property
+    def _outside(self) -> bool | None:
+        """Whether the stack's services may reach outside addresses, or None if nothing says so."""
+        entry = entry_of(self.run.stack, self.values.templar)
+        if entry.outside is None and rehearsal.closes(self.values, entry.folder, self.stack.folder):
+            return False
+        return entry.outside
 
     @property
     def _consent(self) -> Consent:
@@ -429,6 +439,9 @@ class Context:
         if self.cluster.encryption:
             with contextlib.suppress(ComposeError):  # preflight reports it
                 document = encrypted(self.stack.name, document)
+        if self._outside is False:
+            with contextlib.suppress(ComposeError):  # preflight reports it
+                document = outside.closed(self.stack.name, document)
         if names := self.stack.definition.schedule:
             with contextlib.suppress(ComposeError):  # preflight reports it, and unknown names
                 return without_replicas(document, parse(document).services.keys() & set(names))

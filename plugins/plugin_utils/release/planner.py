@@ -9,6 +9,7 @@ from functools import partial
 from typing import Any
 
 from ...module_utils.comparison import cluster as comparison
+from ...module_utils.edge import openings, outside
 from ...module_utils.edge.isolation import DigestOf, Move
 from ...module_utils.engine import observation
 from ...module_utils.engine.client import Engine, EngineError, stack_filter
@@ -125,6 +126,7 @@ class Planner:
         options["remarks"] = [
             *options["remarks"],
             *self._check_new_images(compared, options["compose"]),
+            *self._check_openings(options["compose"]),
         ]
         lint = cluster_lint.run(manager, options)
         shortage = outage.read(manager, request.config.name, compared)
@@ -143,6 +145,20 @@ class Planner:
             *database_images.check_updates(document, running),
             *hidden_code.check(document, self._rebuilt, self._manager.changed_files, commands_of),
         ]
+        return [finding.to_json() for finding in found]
+
+    def _check_openings(self, with_jobs: Mapping[str, Any]) -> list[dict[str, str]]:
+        """Name what stays open in a closed stack. A rehearsal's files must open nothing."""
+        config, is_closed = self._request.config, outside.is_closed(with_jobs)
+        if not (is_closed or config.outside is False or config.repeats_jobs):
+            return []
+        networks = self._manager.get("/networks")
+        members = openings.planned_members(config.name, with_jobs, networks)
+        if config.repeats_jobs:
+            services = self._manager.get("/services")
+            found = openings.before_load(config.name, bool(config.outside), members, services)
+        else:
+            found = openings.in_release(config.name, members)
         return [finding.to_json() for finding in found]
 
     @property
@@ -275,4 +291,5 @@ def _comparison_options(
         repeats_jobs=config.repeats_jobs,
         is_marked=config.private,
         consent=config.consent,
+        outside=config.outside,
     ), lines

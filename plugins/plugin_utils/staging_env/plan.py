@@ -54,7 +54,7 @@ def plan(
     replaced = {path: vault} if texts and file.exists() else {}
     if not listed:
         site: dict[str, Entry] = {"domain": domain, "private": not is_public} if domain else {}
-        replaced |= home.listing({"name": name, "from": production.name, **site})
+        replaced |= home.listing({"name": name, "from": production.name, **site, "outside": False})
     lines = [f"The stack {name} has the files of {production.name}, and values of its own."]
     for origin in Origin:
         if names := [one for one, found in deriver.origins.items() if found is origin]:
@@ -64,6 +64,8 @@ def plan(
     )
     if domain and not (listed or is_public):
         lines.append(f"Its site starts private. To see it, run `monsterstack link --stack {name}`.")
+    if not listed:
+        lines.append("Its services reach no outside address, unless you write `outside: true`.")
     findings = list(_built_in(home, production))
     if listed and not own.texts:
         text = f"if {name} ran with the passwords of {production.name}, its databases keep those"

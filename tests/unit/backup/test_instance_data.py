@@ -100,33 +100,42 @@ def test_a_repeated_load_changes_nothing(again, changes):
 
 
 @pytest.mark.parametrize("operation", ["volume_load", "rehearse"])
-def test_only_an_instance_can_get_the_data(operation):
-    def rejections(name):
-        return refusals(operation, Asked({}, Stack(name), instances={"shop-staging": "shop"}))
+def test_only_an_instance_with_the_key_outside_can_get_the_data(operation):
+    def rejections(name, outside=None):
+        instances = {"shop-staging": "shop"}
+        return refusals(operation, Asked({}, Stack(name), instances=instances, outside=outside))
 
-    assert rejections("shop-staging") == []
+    assert rejections("shop-staging", False) == rejections("shop-staging", True) == []
+    assert "write `outside: false`" in rejections("shop-staging")[0]
     assert "-e stack=shop-staging" in rejections("shop")[0]
     assert "add_staging.yml" in rejections("blog")[0]
 
 
 OK, FAILS = (State.OK, 200), (State.SERVER_ERROR, 500)
 LOGIN, UNSEEN = (State.FORBIDDEN, 403), (State.UNCHECKED, 0)
+MISSING, BAD = (State.OK, 404), (State.BAD_REQUEST, 400)
+NO_EVIDENCE = [MISSING, BAD, LOGIN, (State.OK, 401), (State.OK, 302), (State.REDIRECT_LOOP, 302)]
 
 
 @pytest.mark.parametrize(
     ("failed", "new", "old", "verdict"),
     [
         ([], [OK], [OK], True),
-        ([], [LOGIN], [LOGIN], True),
+        ([], [OK], [(State.OK, 204)], True),
+        ([], [MISSING], [OK], True),
+        ([], [OK, LOGIN], [OK, LOGIN], True),
+        *(([], [one], [one], None) for one in NO_EVIDENCE),
+        *(([], [OK], [one], False) for one in NO_EVIDENCE),
+        ([], [OK, OK], [OK, MISSING], False),
+        ([], [MISSING], [BAD], False),
         ([], [OK], [FAILS], False),
         ([], [FAILS], [FAILS], False),
-        ([], [OK], [LOGIN], False),
         (["web: rolled_back"], [OK], [], False),
         ([], [OK, OK], [OK, UNSEEN], None),
         ([], [], [], None),
     ],
 )
-def test_a_rollback_is_promised_only_if_every_route_responds(failed, new, old, verdict):
+def test_a_rollback_is_promised_only_after_a_2xx_from_productions_images(failed, new, old, verdict):
     def results(responses):
         return [RouteResult("test", "web", f"/{n}", *one) for n, one in enumerate(responses)]
 
@@ -134,6 +143,20 @@ def test_a_rollback_is_promised_only_if_every_route_responds(failed, new, old, v
     assert result.can_roll_back is verdict
     good = "The migration takes 41 s. Release 12 still works after it, so you can roll back."
     assert (result.lines()[-1] == good) == (verdict is True)
+
+
+@pytest.mark.parametrize(
+    ("tried", "ending"),
+    [
+        (["web"], "so you can roll back."),
+        (["worker"], "so you can roll back."),
+        (["api"], "no route shows whether its api works."),
+        (["web", "api"], "no route shows whether its api works."),
+    ],
+)
+def test_another_services_2xx_is_no_evidence_for_a_routed_one(tried, ending):
+    results = [RouteResult("test", "web", "/", *OK), RouteResult("test", "api", "/api", *MISSING)]
+    assert rehearsal.judged(12, {}, [], results, results, tried).lines()[-1].endswith(ending)
 
 
 def test_a_rehearsal_gives_no_database_an_older_image():

@@ -6,6 +6,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils import _compat
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup import rehearsal
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.edge.names import EdgeNames
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.context import Context
 from tests.unit.edge.test_names import ACME, BLOG, SHOP, given
@@ -44,3 +45,20 @@ def test_the_private_ca_signs_all_names_of_a_rehearsal(context, is_rehearsal):
     names = EdgeNames(context)._split([SHOP, BLOG], context.edge_env)
     assert bool(context.values["edge_certificates"]) != is_rehearsal
     assert ({SHOP, BLOG} <= set(names.signed)) == is_rehearsal
+
+
+@BOTH
+@pytest.mark.parametrize(
+    ("stack", "folder", "is_application"),
+    [
+        ("shop", "stacks/shop", True),
+        ("postgres", "stacks/postgres", False),
+        ("postgres", "the-users-own/postgres", True),
+        ("edge", "stacks/edge", False),
+    ],
+)
+def test_a_rehearsal_closes_only_the_applications(
+    context, is_rehearsal, stack, folder, is_application
+):
+    closes = rehearsal.closes(context.values, stack, str(PROJECT / folder))
+    assert closes == (is_rehearsal and is_application)

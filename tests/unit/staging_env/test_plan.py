@@ -5,6 +5,7 @@ import re
 from functools import partial
 
 import pytest
+import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import promotion
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.stacks import Listed
@@ -220,3 +221,5 @@ def test_staging_gets_its_own_host_and_none_of_productions_secrets(tmp_path):
     assert (environment["URL"], environment["STRIPE_KEY"]) == ("https://try.test", "")
     assert re.fullmatch(NEW, environment["DB_PASSWORD"])
     assert "`try.test`" in json.dumps(found["deploy"]["labels"])
+    document = yaml.safe_load((tmp_path / "artifacts/rendered.yml").read_text())
+    assert document["networks"]["default"]["internal"] is True
