@@ -12,6 +12,7 @@ import pytest
 from tests.machines.cluster import until
 from tests.machines.dry_runs import dry_run
 from tests.machines.growth import VARIABLES
+from tests.machines.outside import reaches
 from tests.machines.recovery import (
     BUSY,
     HOME,
@@ -69,6 +70,12 @@ def test_the_rehearsal_resumes_and_restores_the_earlier_versions_backups(copy):
     copy.assert_started_after_the_restore()
     assert all(0 < time.time() - restored(run)[name]["time"] < 86400 for name in ITEMS)
     assert sorted(run.result["recovery"]["waiting"]) == ["shop-staging", "wiki"]
+
+
+def test_in_the_rehearsal_only_postgresql_reaches_an_outside_address(new, bucket):
+    assert not reaches(new, "shop_worker", bucket)
+    assert not reaches(new, "shop_web", bucket)
+    assert reaches(new, "postgres_member", bucket)
 
 
 def test_data_on_the_server_is_never_replaced_unasked(old, new, undo):

@@ -3,8 +3,12 @@
 from functools import partial
 
 import pytest
+import yaml
 
+from tests.machines.cluster import cluster
 from tests.machines.dry_runs import dry_run
+from tests.machines.growth import VARIABLES
+from tests.machines.outside import reaches
 from tests.machines.recovery import BUSY, SETTINGS, VOLUMES, prints, wait_for
 
 pytestmark = [pytest.mark.machines, pytest.mark.xdist_group("m1")]
@@ -45,6 +49,21 @@ def test_production_still_makes_backups_after_a_rehearsal(shop, old):
     assert old.run("swarm-backup snapshots") != before
 
 
+def test_the_staging_of_version_1_1_is_rejected_until_the_printed_steps_close_it(shop, old, bucket):
+    file = f"{VARIABLES}/cluster.yml"
+    variables = yaml.safe_load((shop.folder / file).read_text())
+    (entry,) = [stack for stack in variables["stacks"] if not isinstance(stack, str)]
+    entry |= {"outside": False, "private": True}
+    shop.write(file, yaml.safe_dump(variables))
+    errors = shop.change_nothing(*LOAD, code=2).errors
+    assert "[staging-open]" in errors
+    assert "[staging-outside]" in errors
+    assert reaches(old, "shop-staging_worker", bucket)
+    allow = f"  private_allow: [{cluster().machines.host_address}]\n"  # the tests' client
+    shop.edit(shop.definition, "  routes:", f"{allow}  routes:")
+    shop.succeed("deploy", "--stack", "shop-staging", "--close")
+
+
 def test_dry_runs_of_a_load_leave_staging_as_it_is(shop, staging, old):
     assert "shop-staging_uploads" in dry_run(shop.run, *LOAD, nodes=[old], busy=BUSY).text
     assert dry_run(shop.run, *REHEARSE, nodes=[old], busy=BUSY).result["changed"]
@@ -54,13 +73,26 @@ def test_dry_runs_of_a_load_leave_staging_as_it_is(shop, staging, old):
 def test_a_rehearsed_release_finishes_an_interrupted_load(shop, staging, old):
     production = partial(old.run, "docker ps -q --filter name=shop_web")
     before = production()
-    shop.interrupt(*LOAD, when=prints(old, "docker volume ls -q --filter name=.restoring"))
+    is_fetching, locks = prints(old, "docker volume ls -q --filter name=.restoring"), set()
+
+    def notes_the_locks(output):
+        locks.update(old.run("docker config ls --format {{.Name}} | grep 'lock$' || true").split())
+        return is_fetching(output)
+
+    shop.interrupt(*LOAD, when=notes_the_locks)
+    assert locks == {"shop-staging_lock"}  # so production can be released and rolled back
     run = shop.succeed(*REHEARSE, "--lock-wait", "120")
     assert run.result["rehearsal"]["can_roll_back"] is True
     staging.assert_has(shop.acknowledged())
     assert not any("staged" in texts for texts in staging.places().values())
     assert production() == before
     assert shop.stored() == shop.acknowledged()
+
+
+def test_a_worker_in_loaded_staging_cannot_reach_a_listener_in_the_lab(old, bucket):
+    assert reaches(old, "shop_worker", bucket)
+    assert not reaches(old, "shop-staging_worker", bucket)
+    assert not reaches(old, "shop-staging_web", bucket)
 
 
 def test_a_rehearsal_fails_if_production_cannot_read_the_migrated_data(shop, staging, old, undo):

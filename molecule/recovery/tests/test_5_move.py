@@ -3,6 +3,7 @@
 import pytest
 
 from tests.machines.cluster import until
+from tests.machines.outside import reaches
 from tests.machines.recovery import (
     ITEMS,
     Shop,
@@ -40,7 +41,7 @@ def test_the_old_server_stops_during_writes_and_makes_its_last_backup(shop, old)
 
 
 @on_new
-def test_the_move_loses_no_acknowledged_write_and_deletes_the_rehearsal(shop, new):
+def test_the_move_loses_no_acknowledged_write_and_deletes_the_rehearsal(shop, new, bucket):
     wait_for("test_the_old_server_stops_during_writes_and_makes_its_last_backup")
     moved = shop.clone_for(new, "moved")
     run = moved.succeed("recover", "--data", "lost")
@@ -50,6 +51,7 @@ def test_the_move_loses_no_acknowledged_write_and_deletes_the_rehearsal(shop, ne
     assert restored(run).keys() >= ITEMS
     assert run.result["recovery"]["rehearsal"] is False
     assert "wiki" in run.result["recovery"]["waiting"]
+    assert reaches(new, "shop_worker", bucket)  # the rehearsal's closed networks are gone
     moved.commit("Move to the new server")
 
 
