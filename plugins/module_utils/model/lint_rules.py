@@ -312,6 +312,8 @@ RULES: dict[str, Rule] = {
     "staging-equal": _guard(
         "a secret, an outside address or a network that an instance has in common with its stack"
     ),
+    "staging-open": _guard("production's data for an instance that everybody can open"),
+    "staging-outside": _guard("a way out despite `outside: false`; it only warns without a load"),
     "yaml-dropped": _guard("YAML that Docker drops: a second document, or an unknown tag"),
     "file-unread": _notice(
         "a stack file or override file that is not read, or a file that is not where Docker looks"

@@ -587,6 +587,7 @@ def test_every_rule_has_a_case() -> None:
         "staging-shared",
     }  # test_env_files.py, test_staging.py
     elsewhere |= {"staging-equal"}  # test_cli_env.py
+    elsewhere |= {"staging-open", "staging-outside"}  # test_openings.py
     elsewhere |= {"route-scheme"}  # test_proxies.py
     # test_swarmkit.py
     elsewhere |= {"spec-rejected", "task-rejected", "place-cpus", "place-missing"}
