@@ -7,6 +7,7 @@ from typing import Any
 from ..module_utils.model.check_names import rejections
 from ..plugin_utils import _compat
 from ..plugin_utils.output import printing
+from ..plugin_utils.release.plays import SEVERAL
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.runtime.tags import selects
 from ..plugin_utils.runtime.vocabulary import COLLECTION
@@ -31,9 +32,12 @@ class ActionModule(ControllerAction):
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         roles = [role for role in args["roles"] if selects(role, self._task.tags, task_vars)]
         shared = {name: task_vars[name] for name in SHARED if name in task_vars}
+        # Ansible adds the hosts that stand for stacks to the play, and a second plan sees them.
+        stacks = task_vars["groups"].get(SEVERAL, ())
         needs = [
             (host, role, self._needs(role, variables))
             for host in task_vars["ansible_play_hosts"]
+            if host not in stacks
             for variables in [_compat.task_variables(self._task, host) | shared]
             for role in roles
         ]
