@@ -91,24 +91,23 @@ class ActionModule(OwnedAction):
 
     def _try(self, args: dict[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Try to take the lock, replacing locks of runs that have ended on this controller."""
-        did = "would recover" if self._task.check_mode else "recovered"
-        result = self._run_module(args, task_vars)
-        for held in result.get("recovered") or []:
-            self._display.warning(
-                f"{did} the lock of the {held['scope']} from {held['owner']}: it expired."
-            )
-        dead = {} if result.get("failed") else self._dead_locks(result["others"])
-        # While another holder is alive, taking over the dead locks would not help.
-        if not dead or len(dead) < len(result["others"]):
+        # Only the controller sees that an owner has ended, which spares the module's long watch.
+        result = self._run_module({**args, "watch": False}, task_vars)
+        if result.get("failed") or not (others := result["others"]):
             return result
-        why = {one["id"]: one for one in result["others"]}
+        dead = self._dead_locks(others)
+        # While another holder is alive, taking over the dead locks would not help.
+        if any(held["id"] not in dead and held["ends"] > 0 for held in others):
+            return result
         result = self._run_module({**args, "replace": list(dead)}, task_vars)
-        if not result.get("failed"):
-            for key, reason in dead.items():
-                held = why[key]
-                self._display.warning(
-                    f"{did} the lock of the {held['scope']} from {held['owner']}: {reason}."
-                )
+        if result.get("failed"):
+            return result
+        did = "would recover" if self._task.check_mode else "recovered"
+        for held in (*result["recovered"], *(held for held in others if held["id"] in dead)):
+            why = dead.get(held["id"], "it expired")
+            self._display.warning(
+                f"{did} the lock of the {held['scope']} from {held['owner']}: {why}."
+            )
         return result
 
     def _dead_locks(self, others: list[dict[str, Any]]) -> dict[str, str]:

@@ -65,6 +65,10 @@ options:
     type: list
     elements: str
     default: []
+  watch:
+    description: Whether expired locks are watched and taken over. Filled in by the action plugin.
+    type: bool
+    default: true
   envelope_key:
     description: Keeps the engine's responses out of logs. Filled in by the action plugin.
     type: str
@@ -116,7 +120,8 @@ def take_lock(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     stack, owner = wanted(module), module.params["owner"]
     recovered: list[dict[str, Any]] = []
     made = not module.check_mode and lock.create(engine, stack, owner)
-    others, over = find_conflicts(module, engine, stack, owner)
+    watch = lock.WATCH_SECONDS if module.params["watch"] else 0
+    others, over = find_conflicts(module, engine, stack, owner, watch)
     if over and not module.check_mode:
         for stale in over:
             lock.remove(engine, stale.id)
@@ -150,7 +155,7 @@ def find_conflicts(
     engine: Engine,
     stack: str | None,
     owner: dict[str, Any],
-    watch: float = lock.WATCH_SECONDS,
+    watch: float,
 ) -> tuple[list[lock.Lock], list[lock.Lock]]:
     """Return the conflicting locks as (those still held, the stale ones to remove)."""
     others = lock.in_the_way(lock.find_all(engine), stack, owner)
@@ -239,6 +244,7 @@ def main() -> None:
             "force": {"type": "bool", "default": False},
             "owner": {"type": "dict"},
             "replace": {"type": "list", "elements": "str", "default": []},
+            "watch": {"type": "bool", "default": True},
             "envelope_key": {"type": "str", "no_log": True},
             **ENGINE_OPTIONS,
         },

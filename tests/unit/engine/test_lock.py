@@ -237,6 +237,7 @@ def call(
         "stack": stack,
         "owner": dataclasses.asdict(who),
         "replace": [],
+        "watch": True,
         "name": None,
         "force": False,
         **more,
@@ -499,6 +500,34 @@ def test_taking_a_lock_reports_whether_another_run_held_it_meanwhile(
     )
     taken = ActionModule._take(cast("ActionModule", run), {"wait": 9, "stack": "shop"}, "x", None)
     assert taken["others_worked"] is worked
+
+
+@pytest.mark.parametrize(
+    ("is_own", "age", "seconds", "reason"),
+    [
+        (True, 10, 0, "that process has ended"),
+        (True, 200, 0, "that process has ended"),
+        (False, 200, lock.WATCH_SECONDS, "it expired"),
+        (False, 10, 0, None),
+    ],
+    ids=["killed here", "killed here and expired", "expired elsewhere", "held elsewhere"],
+)
+def test_only_the_expired_lock_of_another_controller_is_watched(
+    swarm, is_own, age, seconds, reason
+):
+    killed = dataclasses.replace(lock.this_owner(os.getpid()), begun="earlier")
+    take(swarm, killed if is_own else ANN)
+    swarm.now += age
+    began, warnings = swarm.now, []
+    run = SimpleNamespace(
+        _run_module=lambda args, _vars: take(swarm, BOB, **args),
+        _dead_locks=lambda others: ActionModule._dead_locks(None, others),
+        _task=SimpleNamespace(check_mode=False),
+        _display=SimpleNamespace(warning=warnings.append),
+    )
+    assert ActionModule._try(run, {}, None)["held"] is bool(reason)
+    assert swarm.now - began == seconds
+    assert [text.rpartition(": ")[2] for text in warnings] == [f"{reason}."] * bool(reason)
 
 
 def test_read_lists_all_locks(swarm: Swarm) -> None:
