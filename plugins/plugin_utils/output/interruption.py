@@ -27,6 +27,14 @@ class _Release:
     has_begun: bool = False  # Swarm may have got a part of it
     is_rolling_back: bool = False
 
+    @property
+    def name(self) -> str:
+        return f"{self.plan.tag} of the stack {self.plan.stack}"
+
+    @property
+    def good(self) -> int | None:
+        return self.plan.current.number if self.plan.current else None
+
 
 @dataclass
 class OpenReleases:
@@ -55,7 +63,14 @@ class OpenReleases:
     def take_lines(self) -> list[str]:
         """Return the lines about the open releases, and forget those."""
         releases, self._by_host = self._by_host.values(), {}
-        lines = [line for release in releases if release.has_begun for line in self._lines(release)]
+        begun = [release for release in releases if release.has_begun]
+        lines = self._unjudged([release for release in begun if not release.is_rolling_back])
+        for release in begun:
+            if release.is_rolling_back:
+                lines += [
+                    f"Release {release.name} has failed, and its rollback was interrupted.",
+                    f"To finish the rollback, run: {_rollback(release.plan.stack, release.good)}",
+                ]
         return list(map(as_typed, lines))
 
     def print_when_interrupted(self) -> None:
@@ -76,23 +91,22 @@ class OpenReleases:
         atexit.register(write)
         signal.signal(signal.SIGTERM, terminate)
 
-    def _lines(self, release: _Release) -> list[str]:
-        plan = release.plan
-        name = f"Release {plan.tag} of the stack {plan.stack}"
-        good = plan.current.number if plan.current else None
-        if release.is_rolling_back:
-            return [
-                f"{name} has failed, and its rollback was interrupted.",
-                f"To finish the rollback, run: {_rollback(plan.stack, good)}",
-            ]
-        lines = [
-            f"{name} was interrupted before its verdict. Swarm continues the update, and nothing "
-            "checks it or rolls it back.",
-            f"To finish it, run: {self._repetition(release)}",
+    def _unjudged(self, releases: list[_Release]) -> list[str]:
+        """Return one message for all releases, because site.yml runs several at a time."""
+        if not releases:
+            return []
+        names = list(dict.fromkeys(release.name for release in releases))
+        text = f"Release {names[0]} was interrupted before its verdict."
+        if others := " and release ".join(names[1:]):
+            text += f" So {'was' if len(names) == 2 else 'were'} release {others}."
+        lines = [f"{text} Swarm continues the update, and nothing checks it or rolls it back."]
+        lines += [f"To finish it, run: {self._repetition(release)}" for release in releases]
+        lines += [
+            f"To return to the last good release, run: {_rollback(one.plan.stack, one.good)}"
+            for one in releases
+            if one.good and not one.restores
         ]
-        if good and not release.restores:
-            lines.append(f"To return to the last good release, run: {_rollback(plan.stack, good)}")
-        return lines
+        return list(dict.fromkeys(lines))
 
     def _repetition(self, release: _Release) -> str:
         """Return the run's command. Unknown variables are left out, as they may be passwords."""

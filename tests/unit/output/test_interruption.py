@@ -69,6 +69,19 @@ def test_a_release_that_has_ended_or_not_begun_is_not_named():
     assert commands("site.yml", {}, ("verify", failed), ("rollback", failed)) == []
 
 
+def test_releases_side_by_side_get_one_message():
+    releases = OpenReleases("site.yml", {})
+    for stack in ("shop", "edge"):
+        work = encode(planned()) | {"stack": stack}
+        plan = {"work": work, "request": {"config": {"recorded": 0}}}
+        releases.note_result(stack, "_release_plan", {}, plan)
+        releases.note_start(stack, "docker_stack")
+    first, finish, *returns = releases.take_lines()
+    assert first.startswith(f"{UNJUDGED} So was release 2 of the stack edge.")
+    assert finish == "To finish it, run: ansible-playbook site.yml"
+    assert [line.partition("stack=")[2][:4] for line in returns] == ["shop", "edge"]
+
+
 def test_a_lost_connection_names_the_unjudged_release(tmp_path):
     lost = {"unreachable": True, "msg": "Connection closed"}
     done = released(tmp_path, {f"{stand_ins.OURS}.stack_verdict": [({}, lost)]})
