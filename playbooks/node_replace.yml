@@ -49,19 +49,29 @@
   vars:
     __record: "{{ __held.record | default(__dead.record) }}"
   tasks:
-    - name: Stop the services whose data is lost
-      ansible.builtin.include_tasks: tasks/dead_hold.yml
-      when: __dead.nodes | length > 0
+    - name: With the cluster's lock
+      when: __dead.has_loss or not __dead.record.is_back
+      block:
+        - name: Lock the cluster
+          monsterstack.swarm._stack_lock:
+            scope: cluster
+            state: taken
+            wait: "{{ __lock_wait }}"
+
+        - name: Stop the services whose data is lost
+          ansible.builtin.include_tasks: tasks/dead_hold.yml
+          when: __dead.has_loss
+      always:
+        - name: Leave the lock to the next step
+          monsterstack.swarm._stack_lock:
+            scope: cluster
+            state: released
 
     - name: End here if nothing has to come back
       ansible.builtin.meta: end_play
       when: ansible_check_mode or __record.is_back
 
-    - name: Set up the new machines without a release
-      monsterstack.swarm._replacement:
-        step: join
-
-    - name: Bring back the images and the data
+    - name: Join the new machines, and bring back the images and the data
       ansible.builtin.include_tasks: tasks/dead_return.yml
 
 - name: Apply the inventory with the new node

@@ -1,5 +1,8 @@
 ---
-# On a manager, under the cluster's lock. The services stay stopped until their data is back.
+# On a manager. The services stay stopped until their data is back.
+- name: Lock the cluster
+  ansible.builtin.import_tasks: dead_lock.yml
+
 - name: Choose the nodes for the data
   monsterstack.swarm._replacement_state:
     state: placed
@@ -26,5 +29,3 @@
   monsterstack.swarm._replacement_state:
     state: started
     services: "{{ __placed.homes.starting }}"
-    ends: "{{ __placed.homes.waiting | length == 0 }}"
-  register: __returned

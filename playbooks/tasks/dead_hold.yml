@@ -1,5 +1,5 @@
 ---
-# On a manager, before dead nodes leave the swarm. __dead is the result of _replacement's step replace or remove.
+# On a manager, under the cluster's lock, before dead nodes leave the swarm. __dead is the result of _replacement's step replace or remove.
 - name: Find what only the dead nodes had
   monsterstack.swarm._replacement_state:
     state: inspected
@@ -11,10 +11,11 @@
   monsterstack.swarm._volume_backup_info:
     volumes: false
     fail: false
+  delegate_to: "{{ __dead.lister }}"
   register: __snapshots
   when:
     - __inspected.loss.data | length > 0
-    - volume_backup_repository | default('') is truthy or preflight_host.backups | default(none) is truthy
+    - volume_backup_repository | default('') is truthy or hostvars[__dead.lister].preflight_host.backups | default(none) is truthy
 
 - name: Decide what comes back
   monsterstack.swarm._replacement:

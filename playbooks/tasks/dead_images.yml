@@ -1,37 +1,53 @@
 ---
-# On a manager, once the registry has a node again.
+# On a manager. __only_for names the services whose images are pushed; without any, the registry gets all.
 - name: List the images that the registry needs
   monsterstack.swarm._replacement_state:
     state: listed
     registry: "{{ __run.registry }}"
+    services: "{{ __only_for }}"
   register: __needed
 
-# One node after the other, so that each image is pushed once.
-- name: Push the nodes' copies
-  monsterstack.swarm._registry_refill:
-    images: "{{ __needed.images }}"
-    exact: "{{ __needed.exact }}"
-    address: "{{ __run.registry }}"
-    username: "{{ __every_login[-1].username }}"
-    password: "{{ __every_login[-1].password }}"
-  loop: "{{ __dead.hosts }}"
-  delegate_to: "{{ item }}"
-  register: __pushed
+- name: Push the images
+  when: __needed.is_due
+  block:
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: dead_lock.yml
 
-- name: Record the images' digests
-  monsterstack.swarm._replacement_state:
-    state: followed
-    images: "{{ __needed.images }}"
-    pushes: "{{ __pushed.results }}"
-  register: __followed
+    # One node after the other, so that each image is pushed once.
+    - name: Push the nodes' copies
+      monsterstack.swarm._registry_refill:
+        images: "{{ __needed.images }}"
+        exact: "{{ __needed.exact }}"
+        address: "{{ __run.registry }}"
+        username: "{{ __every_login[-1].username }}"
+        password: "{{ __every_login[-1].password }}"
+      loop: "{{ __dead.hosts }}"
+      delegate_to: "{{ item }}"
+      register: __pushed
+
+    - name: Record the images' digests
+      monsterstack.swarm._replacement_state:
+        state: followed
+        images: "{{ __needed.images }}"
+        pushes: "{{ __pushed.results }}"
+        services: "{{ __only_for }}"
+      register: __followed
 
 - name: Rebuild the images that no node has
-  when: __followed.rebuilds | length > 0
+  when: __followed.rebuilds | default([]) | length > 0
   block:
+    - name: Leave the lock to the build
+      monsterstack.swarm._stack_lock:
+        scope: cluster
+        state: released
+
     - name: Build and push the images
       monsterstack.swarm._replacement:
         step: build
         results: {images: "{{ __followed.rebuilds }}"}
+
+    - name: Lock the cluster again
+      ansible.builtin.import_tasks: dead_lock.yml
 
     - name: Look up the new images
       monsterstack.swarm._registry_refill:
@@ -47,5 +63,6 @@
         state: followed
         images: "{{ __followed.lost }}"
         pushes: ["{{ __built }}"]
+        services: "{{ __only_for }}"
         ends: true
       register: __rebuilt

@@ -1,21 +1,38 @@
 ---
-# On a manager, once the dead nodes have left the swarm. Each step does only what an earlier run has left.
+# On a manager, once the services of the lost data are stopped. Each step does only what an earlier run has left.
 - name: Bring back the images and the data
   vars:
     __choice: {snapshot: "{{ snapshot | default('') | string }}", from_cluster: "{{ from_cluster | default('') | string }}"}
   block:
-    - name: Fill the new registry
-      ansible.builtin.include_tasks: dead_images.yml
-      when: __record.lacks_images
+    - name: Bring back the stopped services first
+      block:
+        - name: Set up the new machines without a release
+          monsterstack.swarm._replacement:
+            step: join
+            results: {record: "{{ __record }}"}
+          when: __dead.joins
 
-    - name: Lock the cluster
-      monsterstack.swarm._stack_lock:
-        scope: cluster
-        state: taken
-        wait: "{{ __lock_wait }}"
+        - name: Push the images of the stopped services
+          ansible.builtin.include_tasks: dead_images.yml
+          vars:
+            __only_for: "{{ __record.data | map(attribute='services') | flatten }}"
+          when: __record.lacks_images and __record.data | length > 0
 
-    - name: Restore the data, and start its services
-      ansible.builtin.import_tasks: dead_data.yml
+        - name: Restore the data, and start its services
+          ansible.builtin.import_tasks: dead_data.yml
+      always:
+        # Also after a failure, so that a repository that is down leaves no registry empty.
+        - name: Fill the new registry
+          ansible.builtin.include_tasks: dead_images.yml
+          vars:
+            __only_for: []
+          when: __record.lacks_images
+
+    - name: Record whether everything is back
+      monsterstack.swarm._replacement_state:
+        state: ended
+        ends: "{{ __placed.homes.waiting | length == 0 }}"
+      register: __returned
   always:
     - name: Unlock the cluster
       monsterstack.swarm._stack_lock:

@@ -34,6 +34,9 @@ SPEC: dict[str, Any] = {
 # A further run gets all extra variables of this one, and site.yml does not read these.
 PASSED_ON = ("node", "dead", "snapshot", "from_cluster", RECOVERS)
 AGAIN = "Not everything is back yet. Fix the cause above, and run the same command again."
+# A further run needs the lock itself, so another run may get it between two steps. Work that has
+# begun waits this many seconds for that run.
+LOCK_WAIT = 300
 
 
 class ActionModule(ControllerAction):
@@ -98,8 +101,18 @@ class ActionModule(ControllerAction):
         ]
         record = replacements.record_of(context)
         is_named = any(node.name in context.run.named_nodes for node in record.nodes)
+        # A half-replaced manager may be the primary, and has no backup program yet.
+        able = (
+            host.name
+            for host in self._hosts
+            if host.member and context.hosts.facts(host.name).get("backups")
+        )
         return {
             "primary": primary,
+            "lister": next(able, primary),
+            "joins": is_replaced,
+            "has_loss": bool(nodes or record.undecided),
+            "lock_wait": self._lock_wait,
             "nodes": list(map(asdict, nodes)),
             "is_due": bool(nodes) or is_named,
             "record": asdict(record),
@@ -111,12 +124,15 @@ class ActionModule(ControllerAction):
         snapshots = listed.get("snapshots") or ()
         loss = replace(loss, data=lost_data.with_backups(loss.data, snapshots))
         loss = replace(loss, lacks_images=loss.lacks_images and self._context.run.managed_registry)
-        if loss.data or loss.lacks_images:
-            further_run.check_options()
         printing.say(self._display, lost_report.announcement(loss, snapshots, time.time()))
-        danger = lost_report.danger(loss.data, listed.get("error", ""))
+        unreadable, gives_up = listed.get("error", ""), self._values.get("data") == "lost"
+        # A reinstalled disk is empty anyway, but a node that is to be removed may still come back.
+        if unreadable and not gives_up and all(node.is_replaced for node in loss.nodes):
+            printing.say(self._display, lost_report.postponement(loss.data, unreadable))
+            return {"loss": asdict(replace(loss, data=lost_data.postponed(loss.data)))}
+        danger = lost_report.danger(loss.data, unreadable)
         printing.say(self._display, danger)
-        is_allowed = not danger or self._values.get("data") == "lost"
+        is_allowed = not danger or gives_up
         may_ask = not self._task.check_mode
         if not (is_allowed or (may_ask and questions.is_confirmed(self._display, "Continue?"))):
             names = ", ".join(item.name for item in loss.data if not item.has_backup)
@@ -129,7 +145,8 @@ class ActionModule(ControllerAction):
 
     def _step_join(self) -> dict[str, Any]:
         """Set up the engine, the swarm, the registry and the backups, and release nothing."""
-        return self._run("--skip-tags=stack")
+        skipped = "stack,volume_backup" if self._record.undecided else "stack"
+        return self._run(f"--skip-tags={skipped}")
 
     def _step_build(self) -> dict[str, Any]:
         names = ", ".join(short_image(image["reference"]) for image in self._results["images"])
@@ -199,10 +216,14 @@ class ActionModule(ControllerAction):
 
     def _run(self, tags: str) -> dict[str, Any]:
         show = partial(printing.say, self._display, quoted=True)
-        variables: dict[str, Any] = {RECOVERS: True, "dead": False}
+        variables: dict[str, Any] = {RECOVERS: True, "dead": False, "lock_wait": self._lock_wait}
         if not further_run.run("site", show, [tags], None, self._values, PASSED_ON, **variables):
             raise ValueError(AGAIN)
         return {"changed": True}
+
+    @property
+    def _lock_wait(self) -> int:
+        return max(self._context.run.lock_wait, LOCK_WAIT)
 
     @property
     def _record(self) -> Replacement:

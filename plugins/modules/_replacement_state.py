@@ -15,16 +15,17 @@ extends_documentation_fragment:
 options:
   state:
     description:
-      - V(inspected) returns the C(loss) of the O(nodes).
+      - V(inspected) returns the C(loss) of the O(nodes), with the record's undecided data.
       - V(held) adds O(loss) to the record, and stops the services of its data.
-      - V(listed) returns the C(images) that the O(registry) needs.
+      - V(listed) returns the C(images) that the O(registry) needs, and whether a push C(is_due).
       - V(followed) gives records and services the digests in O(pushes). It returns the C(lost)
         images, and the C(rebuilds) among them.
       - V(placed) returns the C(homes) of the data.
       - V(restored) records the age of the O(data), and fails if a volume did not get its backup.
       - V(started) starts the O(services).
+      - V(ended) records whether all is back.
     type: str
-    choices: [inspected, held, listed, followed, placed, restored, started]
+    choices: [inspected, held, listed, followed, placed, restored, started, ended]
     required: true
   nodes:
     description: The dead nodes, as the record has them.
@@ -55,7 +56,7 @@ options:
     elements: dict
     default: []
   services:
-    description: Full names of services.
+    description: Full names of services. V(listed) and V(followed) then work only for these.
     type: list
     elements: str
     default: []
@@ -65,7 +66,7 @@ options:
     elements: dict
     default: []
   ends:
-    description: With V(followed), the registry has what it can get. With V(started), all is back.
+    description: With V(followed), the registry has what it can get. With V(ended), all is back.
     type: bool
     default: false
 """
@@ -93,6 +94,9 @@ def inspected(engine: Engine, params: Api) -> dict[str, Any]:
     nodes = [DeadNode(**node) for node in params["nodes"]]
     dead = [node.node_id for node in nodes]
     loss = lost_data.loss_of(dead, engine.get("/services"), engine.get("/nodes"), params["kept"])
+    names = {item.name for item in loss.data}
+    earlier = [item for item in replacement_record.load(engine).undecided if item.name not in names]
+    loss = replace(loss, data=[*loss.data, *earlier])
     # A volume's time has whole seconds.
     return {"changed": False, "loss": asdict(replace(loss, nodes=nodes, began=int(time.time())))}
 
@@ -109,9 +113,19 @@ def held(engine: Engine, params: Api) -> dict[str, Any]:
 
 def listed(engine: Engine, params: Api) -> dict[str, Any]:
     configs = engine.get("/configs", filters={"label": [RELEASE_LABEL]})
-    images = refill.needed(engine.get("/services"), configs, params["registry"])
-    platforms = {node["Description"]["Platform"]["Architecture"] for node in engine.get("/nodes")}
-    return {"changed": False, "images": list(map(asdict, images)), "exact": len(platforms) > 1}
+    services, nodes, names = engine.get("/services"), engine.get("/nodes"), params["services"]
+    images = refill.needed(services, configs, params["registry"])
+    if names:
+        images = refill.used_by(images, [one for one in services if drain.name_of(one) in names])
+    # The registry has a new node only once the dead ones have left, which a failed join prevents.
+    dead = {node.node_id for node in replacement_record.load(engine).nodes}
+    has_node = not any(node["ID"] in dead for node in nodes)
+    return {
+        "changed": False,
+        "images": list(map(asdict, images)),
+        "exact": len({node["Description"]["Platform"]["Architecture"] for node in nodes}) > 1,
+        "is_due": has_node and bool(images or not names),
+    }
 
 
 def followed(engine: Engine, params: Api) -> dict[str, Any]:
@@ -119,7 +133,7 @@ def followed(engine: Engine, params: Api) -> dict[str, Any]:
     lost = [image for image in params["images"] if image["reference"] not in digests]
     changed = refill.follow(engine, digests, [image["reference"] for image in lost])
     rebuilds = [image for image in lost if image["build_tags"]]
-    if params["ends"] or not rebuilds:
+    if (params["ends"] or not rebuilds) and not params["services"]:
         record = replace(replacement_record.load(engine), lacks_images=False)
         changed |= replacement_record.store(engine, record)
     return {"changed": changed, "lost": lost, "rebuilds": rebuilds}
@@ -143,10 +157,13 @@ def restored(engine: Engine, params: Api) -> dict[str, Any]:
 
 
 def started(engine: Engine, params: Api) -> dict[str, Any]:
-    changed = update(engine, params["services"], lost_data.let_go)
-    record = replace(replacement_record.load(engine), is_back=params["ends"])
-    changed |= replacement_record.store(engine, record)
-    return {"changed": changed}
+    return {"changed": update(engine, params["services"], lost_data.let_go)}
+
+
+def ended(engine: Engine, params: Api) -> dict[str, Any]:
+    record = replacement_record.load(engine)
+    is_back = params["ends"] and not record.lacks_images
+    return {"changed": replacement_record.store(engine, replace(record, is_back=is_back))}
 
 
 def update(engine: Engine, names: Collection[str], wanted: Callable[[Api], dict[str, Any]]) -> bool:
@@ -157,7 +174,7 @@ def update(engine: Engine, names: Collection[str], wanted: Callable[[Api], dict[
     return bool(changing)
 
 
-STEPS = (inspected, held, listed, followed, placed, restored, started)
+STEPS = (inspected, held, listed, followed, placed, restored, started, ended)
 STATES = {step.__name__: step for step in STEPS}
 
 

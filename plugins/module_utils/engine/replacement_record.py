@@ -34,13 +34,18 @@ class DeadNode:
 
 @dataclass(frozen=True)
 class LostData:
-    """A volume or host folder that only a dead node had. `services` are all that mount it."""
+    """A volume or host folder that only a dead node had. `services` are all that mount it.
+
+    While the snapshots cannot be listed, it `is_undecided` and counts as having a backup, so that
+    no version starts it empty.
+    """
 
     stack: str
     name: str
     services: Sequence[str]
     is_folder: bool = False
     has_backup: bool = False
+    is_undecided: bool = False
 
 
 @dataclass(frozen=True)
@@ -74,6 +79,10 @@ class Replacement:
     @property
     def services(self) -> list[str]:
         return sorted({service for item in self.data for service in item.services})
+
+    @property
+    def undecided(self) -> list[LostData]:
+        return [] if self.is_back else [item for item in self.data if item.is_undecided]
 
     @property
     def command(self) -> str:

@@ -296,6 +296,12 @@ def _restore_advice(host: Host) -> str:
     )
 
 
+def _replacing_run(name: str, node_id: str, wishes: Wishes) -> str:
+    """Return the playbook that removes a host's earlier node."""
+    has_begun = any(dead.node_id == node_id for dead in wishes.replacement.nodes)
+    return "node_replace.yml" if has_begun or name in wishes.replace else "site.yml"
+
+
 def plan_replacements(plan: Plan, hosts: Sequence[Host], nodes: Nodes, wishes: Wishes) -> None:
     for host in hosts:
         if not host.usable or host.name in wishes.remove:
@@ -315,11 +321,12 @@ def plan_replacements(plan: Plan, hosts: Sequence[Host], nodes: Nodes, wishes: W
             if notice:
                 plan.notices.append(notice)
             plan.replace.append({"name": host.name, "id": node_id, "role": node["role"]})
+            run = _replacing_run(host.name, node_id, wishes)
             plan.notices.append(
-                f"{host.name} was reinstalled: site.yml removes its earlier node ({node_id}), and "
+                f"{host.name} was reinstalled: {run} removes its earlier node ({node_id}), and "
                 "the new one takes over its labels."
                 if not notice
-                else f"site.yml removes the earlier node of {host.name} ({node_id}), and the new "
+                else f"{run} removes the earlier node of {host.name} ({node_id}), and the new "
                 "one takes over its labels."
             )
     for name in wishes.replace:

@@ -78,6 +78,18 @@ def needed(services: Iterable[Api], configs: Sequence[Api], registry: str) -> li
     ]
 
 
+def used_by(images: Iterable[Image], services: Iterable[Api]) -> list[Image]:
+    """Return those of the images that these services run."""
+    used = {_identity(_image_in(service["Spec"])) for service in services}
+    return [image for image in images if _identity(image.reference) in used]
+
+
+def _identity(image: str) -> tuple[str, str]:
+    """Return a reference without its tag, which a record and its service may give differently."""
+    name, _tag, digest = parse_reference(image)
+    return name, digest
+
+
 def local_id(reference: str, listed: Iterable[Api]) -> str:
     """Return the ID of the node's image with that digest, under any name, or an empty text."""
     digest = parse_reference(reference).digest

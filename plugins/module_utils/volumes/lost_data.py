@@ -29,7 +29,8 @@ SELF_FILLING = (f"{REGISTRY}_data", postgres.VOLUME, f"{EDGE}_files", f"{EDGE}_a
 @dataclass(frozen=True)
 class Homes:
     """`pins` has the node IDs for the pins that no node has, and `onto` the host name for each
-    volume that is due. The `starting` services have a node, and the `waiting` ones have none."""
+    volume that is due. The `starting` services have a node. The `waiting` ones have none, or
+    their data is undecided."""
 
     pins: dict[str, str] = field(default_factory=dict)
     onto: dict[str, str] = field(default_factory=dict)
@@ -83,7 +84,15 @@ def tied_data(services: Iterable[Api], nodes: Sequence[Api]) -> dict[str, list[s
 
 def with_backups(data: Sequence[LostData], snapshots: Sequence[Api]) -> list[LostData]:
     """Return the data with `has_backup`."""
-    return [replace(item, has_backup=bool(snapshots_of(item, snapshots))) for item in data]
+    return [
+        replace(item, has_backup=bool(snapshots_of(item, snapshots)), is_undecided=False)
+        for item in data
+    ]
+
+
+def postponed(data: Sequence[LostData]) -> list[LostData]:
+    """Return the data as it waits for a repository that cannot be read."""
+    return [replace(item, has_backup=True, is_undecided=True) for item in data]
 
 
 def snapshots_of(item: LostData, snapshots: Sequence[Api]) -> list[Api]:
@@ -124,13 +133,14 @@ def homes_of(record: Replacement, services: Iterable[Api], nodes: Sequence[Api])
         for label in record.pins
         if label.startswith(mounts.PIN) and not any(label in node.labels for node in living)
     }
+    undecided = {name for item in record.undecided for name in item.services}
     homes = Homes()
     for group in _groups(_as_started(own), record.data, free):
         names = [drain.name_of(service) for service in group]
         pins = {label: "true" for service in group for label in _labels_of(service) & free}
         labelled = [replace(node, labels={**node.labels, **pins}) for node in living]
         places = [node for node in _places(group, labelled) if not node.down]
-        if not places:
+        if not places or undecided & set(names):
             homes.waiting.extend(name for name in names if name not in in_use)
             continue
         home = min(places, key=_rank)

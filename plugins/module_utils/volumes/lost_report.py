@@ -38,6 +38,15 @@ def danger(data: Sequence[LostData], unreadable: str = "") -> list[str]:
     return [*lines, unreadable] if lines and unreadable else lines
 
 
+def postponement(data: Sequence[LostData], unreadable: str) -> list[str]:
+    """Return what stays stopped. `unreadable` is why the snapshots could not be listed."""
+    lines = [
+        f"{', '.join(item.services)} stays stopped until the backup of {item.name} can be read."
+        for item in data
+    ]
+    return [*lines, unreadable]
+
+
 def ages(record: Replacement, now: float) -> list[str]:
     """Return a line for each volume, and for each restored part of a folder."""
     lines = [
@@ -91,6 +100,14 @@ def lost_image(image: Api, problem: str) -> str:
 
 
 def waiting(record: Replacement, services: Sequence[str]) -> str:
+    if undecided := [item for item in record.undecided if set(item.services) & set(services)]:
+        names = ", ".join(item.name for item in undecided)
+        stopped = ", ".join(sorted({name for item in undecided for name in item.services}))
+        return (
+            f"The backups cannot be read, so {names} is not back and {stopped} stays stopped. Only "
+            "if the repository is lost for good, add -e data=lost. Once it responds, continue "
+            f"with: {record.command}"
+        )
     return (
         f"No node meets the constraints of {', '.join(services)}, so its data is not back and it "
         "stays stopped. Give a node the label or name that it needs, apply the inventory with "

@@ -25,6 +25,7 @@ __all__ = ["engine"]
 pytestmark = pytest.mark.extended
 
 WEB, FILES = image("web", "2", "a"), image("files", "2", "b")
+REBUILT = image("files", "2", "c")
 SNAPSHOT = {"id": "1" * 64, "volume": "shop_uploads", "stack": "shop", "time": time.time() - 600}
 # This action stands in for host_info, and for the steps that change the mock swarm.
 ASKING = """
@@ -37,7 +38,8 @@ class ActionModule(ActionBase):
     _requires_connection = False
 
     def run(self, tmp=None, task_vars=None):
-        call = {"host": task_vars["inventory_hostname"], **self._task.args}
+        host = self._task.delegate_to or task_vars["inventory_hostname"]
+        call = {"host": host, **self._task.args}
         name = self._task.action.rpartition(".")[2]
         return Engine(os.environ["MOCK_ENGINE"]).post(f"/stage/{name}", call)
 """
@@ -49,9 +51,12 @@ STEP = {
     "hosts": "swarm_primary",
     "gather_facts": False,
     "tasks": [
-        {f"{OURS}.step": {"tag": tag}, "tags": [tag]} for tag in ("swarm", "images", "stack")
+        {f"{OURS}.step": {"tag": tag}, "tags": [tag]}
+        for tag in ("swarm", "images", "stack", "volume_backup")
     ],
 }
+
+APPLIED = [("swarm", 1), ("images", 1), ("stack", 1), ("volume_backup", 1)]
 
 
 class Swarm:
@@ -59,6 +64,8 @@ class Swarm:
 
     def __init__(self, folder, server, is_reinstalled, snapshots=(SNAPSHOT,)):
         self.folder, self.events, self.fails = folder, [], ""
+        self.is_locked, self.is_blocked, self.is_repository_down = False, False, False
+        self.unlocked_changes, self.registry = [], {}
         self.is_reinstalled, self.snapshots = is_reinstalled, list(snapshots)
         self.nodes = [dead(PIN, REGISTRY_PIN), node("m2"), node("m3")]
         self.services = [dead_swarm.registry(), dead_swarm.files(FILES)]
@@ -68,6 +75,7 @@ class Swarm:
 
     def _serve(self, routes):
         def update(entry, call):
+            self._change(call.body.get("Name"))
             entry["Spec"] = call.body
 
         def register(kind, entry):
@@ -76,6 +84,7 @@ class Swarm:
                 routes[f"POST /{kind}/{name}/update"] = partial(update, entry)
 
         def create(call):
+            self._change(call.body["Name"])
             self.configs.append({"ID": "new", "Version": {"Index": 1}, "Spec": call.body})
             register("configs", self.configs[-1])
 
@@ -89,7 +98,25 @@ class Swarm:
         for name in self.STAND_INS:
             routes[f"POST /stage/{name}"] = partial(self._respond, name)
 
-    STAND_INS = ("_host_info", "step", "fill", "_registry_refill", "_swarm_members")
+    STAND_INS = (
+        *("_host_info", "step", "fill", "_registry_refill", "_swarm_members", "_stack_lock"),
+        "_volume_backup_info",
+    )
+
+    def _change(self, name):
+        if not self.is_locked:
+            self.unlocked_changes.append(name)
+
+    def _stack_lock(self, call):
+        if self.is_blocked:
+            return {"failed": call["state"] == "taken", "msg": "the cluster is locked by ann"}
+        self.is_locked = call["state"] == "taken"
+        return {"changed": False}
+
+    def _volume_backup_info(self, call):
+        if call["host"] == "m1" or self.is_repository_down:  # m1 has no backup program yet
+            return {"changed": False, "error": "The repository is unreachable"}
+        return {"changed": False, "snapshots": self.snapshots}
 
     def _respond(self, name, call):
         return getattr(self, f"_{name.lstrip('_')}")(call.body)
@@ -97,12 +124,11 @@ class Swarm:
     def _set_stage(self):
         (self.folder / "stacks/shop").mkdir(parents=True)
         (self.folder / "stacks/shop/compose.yml").write_text("services: {web: {image: 'web:1'}}")
-        quiet = ("_stack_lock", "stack_verdict", "_swarm_nodes", "_container_save")
+        quiet = ("stack_verdict", "_swarm_nodes", "_container_save")
         answers = {f"{OURS}.{name}": [({}, {})] for name in quiet}
         answers |= {
             f"{OURS}._credentials_plan": [({}, {"folder": str(self.folder), "kept": {}})],
             f"{OURS}._work_plan": [({}, {"work": {}, "turns": [], "lock": False})],
-            f"{OURS}._volume_backup_info": [({}, {"snapshots": self.snapshots})],
         }
         self.stage = stage = Stage(self.folder / "stage", answers)
         for name in self.STAND_INS:
@@ -138,6 +164,7 @@ class Swarm:
         ]
         facts = info(name, files={}, secrets=[], locks=[], releases={}, volumes=[])
         facts["swarm"] = (machine(name, "A", listed) if is_member else machine(name))["swarm"]
+        facts["backups"] = {"installed": True} if name != "m1" else None
         if is_member:
             if record := replacement_record.read(self.configs):
                 facts[replacement_record.FACT] = asdict(record)
@@ -147,6 +174,7 @@ class Swarm:
 
     def _step(self, call):
         if call["tag"] == "swarm":
+            self.is_locked = False  # site.yml releases the lock that its preflight has taken
             self.nodes[0] = node("m1", PIN, REGISTRY_PIN)
         return self._note(call["tag"])
 
@@ -156,8 +184,18 @@ class Swarm:
         return {"changed": True}
 
     def _registry_refill(self, call):
-        digests = {FILES: digest("c")} if call.get("rebuilt") else {WEB: digest("a")}
-        return self._note("push", digests=digests, problems={})
+        """The nodes have only the image of web."""
+        self._change("registry")
+        wanted = [entry["reference"] for entry in call["images"]]
+        if call.get("rebuilt"):
+            self.registry[REBUILT] = digest("c")
+            return self._note("look up", digests={FILES: digest("c")}, problems={})
+        if WEB in wanted and WEB not in self.registry:
+            if self._note("push web")["failed"]:
+                return {"failed": True}
+            self.registry[WEB] = digest("a")
+        digests = {name: self.registry[name] for name in wanted if name in self.registry}
+        return {"changed": False, "digests": digests, "problems": {}}
 
     def _fill(self, call):
         data = [{"name": name, "time": SNAPSHOT["time"]} for name in call["request"]["onto"]]
@@ -189,13 +227,15 @@ def make_swarm(tmp_path, engine, monkeypatch):
 
 def test_an_interrupted_replacement_is_finished_and_nothing_starts_before(make_swarm):
     swarm = make_swarm(is_reinstalled=True)
-    swarm.fails = "push"
+    swarm.fails = "volume_backup"
     stopped = swarm.run("node_replace.yml", "-e", "node=m1")
     assert stopped.code == 2, stopped.output
     assert swarm.events[:1] == [("swarm", 0)], stopped.output
     assert ("stack", 0) not in swarm.events
+    assert swarm.registry.keys() == {WEB, REBUILT}
+    assert "node_replace.yml removes its earlier node" in " ".join(stopped.output.split())
 
-    for playbook in ("site.yml", "deploy.yml", "start.yml"):
+    for playbook in ("deploy.yml", "start.yml"):
         rejected = swarm.run(playbook)
         assert (rejected.code, swarm.events) == (2, []), rejected.output
         assert re.search("Run: .*node_replace.* -e node=m1", rejected.output), rejected.output
@@ -204,23 +244,80 @@ def test_an_interrupted_replacement_is_finished_and_nothing_starts_before(make_s
     done = swarm.run("node_replace.yml", "-e", "node=m1")
     assert done.code == 0, done.output
     restore = swarm.events.index(("restore {'shop_uploads': 'm1'}", 0))
-    assert swarm.events[restore - 2 : restore] == [("images", 0), ("push", 0)]
-    assert swarm.events[restore + 1 :] == [("swarm", 1), ("images", 1), ("stack", 1)]
-    rebuilt = image("files", "2", "c")
-    assert swarm.files == dead_swarm.files(rebuilt)["Spec"]
-    assert read_records(swarm.configs)[0]["images"] == {"web": WEB, "files": rebuilt}
+    assert swarm.events[restore + 1 :] == APPLIED
+    assert swarm.files == dead_swarm.files(REBUILT)["Spec"]
+    assert read_records(swarm.configs)[0]["images"] == {"web": WEB, "files": REBUILT}
+    assert swarm.unlocked_changes == []
     assert "shop_uploads is back as of" in done.output
 
     again = swarm.run("node_replace.yml", "-e", "node=m1")
     assert again.code == 0, again.output
-    assert swarm.events == [("swarm", 1), ("images", 1), ("stack", 1)]
+    assert swarm.events == APPLIED
+
+
+def test_a_stopped_service_starts_before_the_other_images_are_pushed(make_swarm):
+    swarm = make_swarm(is_reinstalled=True)
+    swarm.fails = "push web"
+    stopped = swarm.run("node_replace.yml", "-e", "node=m1")
+    assert stopped.code == 2, stopped.output
+    restore = ("restore {'shop_uploads': 'm1'}", 0)
+    steps = list(dict.fromkeys(swarm.events))  # the push fails on each node
+    assert steps[-3:] == [("look up", 0), restore, ("push web", 1)]
+
+    rejected = swarm.run("site.yml")
+    assert (rejected.code, swarm.events) == (2, []), rejected.output
+    assert re.search("Run: .*node_replace.* -e node=m1", rejected.output), rejected.output
+
+    swarm.fails = ""
+    done = swarm.run("node_replace.yml", "-e", "node=m1")
+    assert done.code == 0, done.output
+    assert swarm.events[-5:] == [("push web", 1), *APPLIED]
+    assert restore[0] not in dict(swarm.events)
+
+
+def test_without_the_repository_the_registry_is_filled_and_the_data_waits(make_swarm):
+    swarm = make_swarm(is_reinstalled=True)
+    swarm.is_repository_down = True
+    stopped = swarm.run("node_replace.yml", "-e", "node=m1")
+    assert stopped.code == 2, stopped.output
+    assert "shop_uploads is not back and shop_files stays stopped" in stopped.output
+    assert swarm.registry.keys() == {WEB, REBUILT}
+    assert "volume_backup" not in dict(swarm.events)
+    assert swarm.files["Mode"] == {"Replicated": {"Replicas": 0}}
+
+    swarm.is_repository_down, swarm.snapshots = False, []
+    rejected = swarm.run("node_replace.yml", "-e", "node=m1")
+    assert (rejected.code, swarm.events) == (2, []), rejected.output
+    assert "without shop_uploads: it has no backup" in rejected.output
+
+    swarm.snapshots = [SNAPSHOT]
+    done = swarm.run("node_replace.yml", "-e", "node=m1")
+    assert done.code == 0, done.output
+    assert swarm.events[-5:] == [("restore {'shop_uploads': 'm1'}", 0), *APPLIED]
+
+
+def test_data_waits_for_a_lost_repository_until_it_is_given_up(make_swarm):
+    swarm = make_swarm(is_reinstalled=True)
+    swarm.is_repository_down = True
+    assert "add -e data=lost" in swarm.run("node_replace.yml", "-e", "node=m1").output
+    done = swarm.run("node_replace.yml", "-e", "node=m1 data=lost")
+    assert done.code == 0, done.output
+    assert "shop_uploads started empty" in done.output
+
+
+def test_a_blocked_replacement_changes_nothing(make_swarm):
+    swarm = make_swarm(is_reinstalled=True)
+    swarm.is_blocked = True
+    blocked = swarm.run("node_replace.yml", "-e", "node=m1")
+    assert "locked by ann" in blocked.output
+    assert (blocked.code, swarm.events, swarm.unlocked_changes) == (2, [], [])
 
 
 def test_a_removal_gives_the_volume_and_its_pin_to_another_node(make_swarm):
     swarm = make_swarm(is_reinstalled=False)
     done = swarm.run("node_remove.yml", "-e", "node=m1 dead=true")
     assert done.code == 0, done.output
-    assert swarm.events[-1] == ("restore {'shop_uploads': 'm2'}", 0)
+    assert swarm.events[-2:] == [("restore {'shop_uploads': 'm2'}", 0), ("push web", 1)]
     assert [PIN in entry["Spec"]["Labels"] for entry in swarm.nodes] == [True, False]
     assert swarm.files["Mode"] == {"Replicated": {"Replicas": 1}}
     again = swarm.run("node_remove.yml", "-e", "node=m1 dead=true")

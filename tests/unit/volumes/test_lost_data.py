@@ -136,6 +136,18 @@ def test_a_further_loss_joins_an_unfinished_record_and_replaces_a_finished_one()
     assert replace(RECORD, is_back=True).extended(loss) == loss
 
 
+def test_data_whose_backups_cannot_be_listed_waits_until_they_can():
+    record = replace(RECORD, data=lost_data.postponed([UPLOADS]))
+    homes = lost_data.homes_of(record, [held(files())], [node("m1", PIN)])
+    assert (homes.waiting, homes.starting, homes.onto) == (["shop_files"], [], {})
+    assert lost_data.with_backups(record.undecided, []) == [UPLOADS]
+
+
+def test_the_record_of_version_2_0_has_no_undecided_data():
+    stored = {"stack": "a", "name": "a_b", "services": [], "is_folder": False, "has_backup": True}
+    assert Replacement.of({"data": [stored], "is_back": False}).undecided == []
+
+
 def test_data_without_a_snapshot_is_named_as_a_danger():
     data = [UPLOADS, LostData("shop", "/srv", ["shop_db"]), LostData("shop", "logs", ["shop_web"])]
     snapshots = [
