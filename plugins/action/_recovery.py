@@ -80,7 +80,6 @@ class ActionModule(ControllerAction):
 
     def _step_plan(self) -> dict[str, Any]:
         context, values = self._context, self._values
-        further_run.check_options()
         stacks = context.listed or [context.run.stack]
         if self._is_narrowed:
             shared = [name for name in (POSTGRES, EDGE) if name in stacks]
