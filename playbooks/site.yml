@@ -46,6 +46,20 @@
   ansible.builtin.import_playbook: in_turn.yml
   tags: [docker_engine]
 
+# Only the leader watches the cluster, and a manager can be elected from its join on.
+- name: Give new managers the timer of the others
+  hosts: "{{ 'new_managers' if 'new_managers' in groups else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  vars_files: [vars/common.yml]
+  vars:
+    release_judges_first: true
+  tags: [swarm]
+  tasks:
+    - name: Install the timer
+      ansible.builtin.import_tasks: tasks/scheduled_jobs.yml
+
 - name: Set up the engines, the cluster and the registry
   hosts: "{{ 'managers:~(managers|workers)$' if 'has_work' in groups else 'all:!all' }}"
   become: true
@@ -129,6 +143,7 @@
       swarm_needs_esp: "{{ groups['several_stacks'] | default([preflight_plan.primary]) | map('extract', hostvars, ['preflight_fits', 'encrypted'])
         | select('true') | length > 0 }}"
       swarm_force: "{{ __force }}"
+      swarm_edge_only_from: "{{ __cluster.all_addresses if 'starts_edge' in group_names else [] }}"
     - role: monsterstack.swarm.registry
       tags: [registry]
       registry_credentials_dir: "{{ credentials_folder }}"
@@ -190,6 +205,24 @@
       virtual_address_addresses: "{{ __virtual_addresses }}"
       virtual_address_host_info: "{{ preflight_host }}"
       virtual_address_nodes: "{{ __cluster.edge_addresses }}"
+
+# Before the releases, whose smoke tests are clients too.
+- name: Admit clients to the new nodes
+  hosts: "{{ 'admits_clients' if 'admits_clients' in groups else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  vars_files: [vars/common.yml]
+  tags: [swarm]
+  tasks:
+    - name: Open the ports once the proxy serves
+      ansible.builtin.import_role:
+        name: monsterstack.swarm.swarm
+        tasks_from: admit.yml
+      vars:
+        swarm_plan: "{{ preflight_plan }}"
+        swarm_host_info: "{{ preflight_host }}"
+        swarm_force: "{{ __force }}"
 
 - name: Prepare PostgreSQL
   hosts: "{{ 'postgres_work' if 'postgres_work' in groups else 'all:!all' }}"

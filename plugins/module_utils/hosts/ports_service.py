@@ -12,6 +12,8 @@ UNIT = f"/etc/systemd/system/{NAME}.service"
 WRITTEN = (SCRIPT, UNIT)
 # The service creates this file once the rules are loaded, and systemd removes it with the service.
 LOADED = f"/run/{NAME}/loaded"
+# This file exists while a new node refuses the edge's clients; see client_ports.py.
+CLIENTS_REFUSED_FILE = "/run/monsterstack-swarm-refuses-clients"
 ENABLED = f"/etc/systemd/system/docker.service.wants/{NAME}.service"
 
 

@@ -41,6 +41,9 @@ swarm_host_info: {}
 swarm_managers: []
 swarm_needs_esp: false
 
+# A joining node refuses all other addresses on the ports 80 and 443, until `tasks_from: admit.yml` has run. Empty: none is refused.
+swarm_edge_only_from: []
+
 # Encrypt the managers' keys at rest. A rebooted manager then waits for the unlock key: `site.yml`
 # gives it. The key is kept on the controller, in this file; it stays there when locking is
 # switched off, because backups made before need it.

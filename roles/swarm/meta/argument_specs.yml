@@ -70,6 +70,11 @@ argument_specs:
         type: bool
         default: false
         description: Whether a stack has an encrypted network, so that blocked ESP is an error.
+      swarm_edge_only_from:
+        type: list
+        elements: str
+        default: []
+        description: The only addresses that reach the ports 80 and 443 of a joining node, until its proxy serves.
       swarm_autolock:
         type: bool
         default: false

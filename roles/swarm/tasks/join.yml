@@ -32,6 +32,13 @@
     __swarm_manager: tcp://{{ swarm_plan.primary_address }}
   when: inventory_hostname in __swarm_joining
 
+# Swarm starts the edge's proxy at once. admit.yml opens the ports again.
+- name: Join | Refuse clients until the proxy can serve them
+  monsterstack.swarm._client_ports:
+    state: closed
+    nodes: "{{ swarm_edge_only_from }}"
+  when: inventory_hostname in __swarm_joining and swarm_edge_only_from | length > 0
+
 - name: Join | Join the managers
   community.docker.docker_swarm:
     state: join
