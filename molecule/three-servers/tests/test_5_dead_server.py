@@ -2,15 +2,17 @@
 
 import contextlib
 import http.client
+import ssl
 import threading
 import time
+import urllib.error
 from dataclasses import dataclass, field
 
 import pytest
 
 from tests.machines import postgres
 from tests.machines.cluster import cluster, until
-from tests.machines.command import started
+from tests.machines.command import monsterstack, started
 from tests.machines.dry_runs import dry_run
 from tests.machines.life import node_of
 
@@ -22,16 +24,20 @@ FAILURES = (AssertionError, OSError, http.client.HTTPException)
 
 @dataclass
 class Traffic:
-    """The times of acknowledged rows and uploads, and each list of uploads that the site gave."""
+    """The times of acknowledged rows and uploads, and each list of uploads that the site gave.
+
+    `replies` has the time of each reply of the victim, and its error or None.
+    """
 
     rows: list = field(default_factory=list)
     uploads: dict = field(default_factory=dict)
     listings: list = field(default_factory=list)
+    replies: list = field(default_factory=list)
 
 
 @contextlib.contextmanager
-def client(shop, node):
-    """Write a row and an upload every other second, each regardless of the other."""
+def client(shop, node, victim):
+    """Write a row and an upload, and request the victim's page, each every other second."""
     done, traffic = threading.Event(), Traffic()
 
     def write_row():
@@ -43,6 +49,17 @@ def client(shop, node):
         text = shop.upload(node)
         traffic.uploads[text] = time.monotonic()
 
+    def visit():
+        began = time.monotonic()
+        try:
+            shop.page(victim)
+        except urllib.error.URLError as error:
+            # A browser tries another address only if it gets no connection.
+            if isinstance(error, urllib.error.HTTPError) or isinstance(error.reason, ssl.SSLError):
+                traffic.replies.append((began, str(error)))
+        else:
+            traffic.replies.append((began, None))
+
     def repeat(request):
         for _attempt in range(1800):
             with contextlib.suppress(*FAILURES):
@@ -50,7 +67,8 @@ def client(shop, node):
             if done.wait(2):
                 return
 
-    threads = [threading.Thread(target=repeat, args=[request]) for request in (write_row, upload)]
+    requests = (write_row, upload, visit)
+    threads = [threading.Thread(target=repeat, args=[request]) for request in requests]
     for thread in threads:
         thread.start()
     try:
@@ -59,6 +77,16 @@ def client(shop, node):
         done.set()
         for thread in threads:
             thread.join()
+
+
+def with_typed_password(shop, *words):
+    """Run a command with -J, while no file has the vault password."""
+    file = shop.folder / ".vault-password"
+    aside = file.rename(shop.folder.parent / file.name)
+    try:
+        return monsterstack(shop.folder, *words, "-J", typed=aside.read_text())
+    finally:
+        aside.rename(file)
 
 
 def node_ids(manager):
@@ -95,13 +123,15 @@ def test_one_command_brings_back_the_registry_the_uploads_and_the_third_member(s
     backed_up = shop.uploads()
     shop.succeed("volume", "backup")
 
-    with client(shop, witness) as traffic:
+    with client(shop, witness, victim) as traffic:
         until(lambda: traffic.rows and traffic.uploads, 60, "the first writes")
         for verb in ("wipe", "on"):
             cluster().lab(verb, victim.name)
         wiped_at = time.monotonic()
         wait_until_down(victim, witness)
-        assert dry_run(shop.run, *REPLACE, nodes=[witness, third]).result["changed"]
+        planned = dry_run(shop.run, *REPLACE, nodes=[witness, third])
+        assert planned.result["changed"]
+        assert "apply removes" not in planned.output
         with started(shop.folder, *REPLACE) as process:
 
             def has_begun():
@@ -110,15 +140,22 @@ def test_one_command_brings_back_the_registry_the_uploads_and_the_third_member(s
 
             until(has_begun, 900, "the new node")
             assert process.poll() is None, "the command has ended before its interruption"
+        # The new manager could be elected now.
+        assert "swarm-jobs.timer" in timers_on(victim)
         for command in ("apply", "deploy"):
             rejected = shop.run(command)
             assert rejected.code == 2, rejected.output
             assert f"monsterstack node replace {victim.name}" in rejected.output
         resumed_at = time.monotonic()
-        run = shop.succeed(*REPLACE)
+        run = with_typed_password(shop, *REPLACE)
+        assert run.code == 0, run.output
         ended_at = time.monotonic()
         until(lambda: max(traffic.uploads.values()) > ended_at, 120, "an upload at the end")
+        until(lambda: traffic.replies[-1][0] > ended_at, 60, "a reply of the new node")
 
+    assert run.output.count("Vault password:") == 1, run.output
+    first_replies = [error for at, error in traffic.replies if at > wiped_at][:3]
+    assert not any(first_replies), first_replies
     assert any(wiped_at < at < resumed_at for at in traffic.rows)
     assert all(backed_up <= listing for listing in traffic.listings)
     afterwards = {text for text, at in traffic.uploads.items() if at > wiped_at}
