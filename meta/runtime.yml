@@ -19,6 +19,7 @@ action_groups:
     - _images_supply
     - _instance_openings
     - _job_absent
+    - _new_proxy_wait
     - _node_archive
     - _node_certificate
     - _node_checkup
@@ -82,9 +83,13 @@ plugin_routing:
   modules:
     _auto_updates:
       action_plugin: monsterstack.swarm._print_failure
+    _client_ports:
+      action_plugin: monsterstack.swarm._print_failure
     _closed_ports:
       action_plugin: monsterstack.swarm._print_failure
     _engine_unit:
+      action_plugin: monsterstack.swarm._print_failure
+    _new_proxy_wait:
       action_plugin: monsterstack.swarm._print_failure
     _patches:
       action_plugin: monsterstack.swarm._print_failure

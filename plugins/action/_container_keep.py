@@ -46,9 +46,5 @@ class ActionModule(ControllerAction):
 
 
 def _can_run() -> bool:
-    """Return whether a further run needs no password, and does not wait for this run's lock."""
-    try:
-        further_run.check_options()
-    except ValueError:
-        return False
+    """Return whether a further run does not wait for this run's lock."""
     return lock.CLUSTER not in RunLocks(_compat.controller_pid()).names

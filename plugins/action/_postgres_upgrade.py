@@ -34,7 +34,6 @@ class ActionModule(ControllerAction):
         values = Context(self._loader, self._templar, task_vars).values
         env = versioned_env(values.templar, values.get("postgres_env") or {})
         try:
-            further_run.check_options()
             plan = upgrade.plan(env, args["versions"], args["image"])
         except ValueError as problem:
             return printing.refuse(self, str(problem))

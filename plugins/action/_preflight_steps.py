@@ -21,6 +21,7 @@ from ..module_utils.model.check_names import PROTECTING, rejections
 from ..module_utils.model.findings import Finding, Level, error
 from ..module_utils.model.references import login_key
 from ..module_utils.model.run import flag
+from ..module_utils.nodes import newcomers
 from ..module_utils.postgres.checks import IN_USE, check_drop, check_removal
 from ..module_utils.preflight import conditions
 from ..module_utils.preflight.context import first_groups, primary_groups, to_wake, work_groups
@@ -422,6 +423,15 @@ class ActionModule(ActionBase):
                 groups.setdefault(name, []).append("leaves_backups")
             if hosts.facts(name).get("job_timer") is not None:
                 groups.setdefault(name, []).append("leaves_jobs")
+        if flag(values, "preflight_join"):
+            facts = {name: hosts.facts(name) for name in run.nodes}
+            entrances = () if run.virtual_addresses else hosts.edge
+            is_further_run = flag(values, "preflight_recovers")
+            for group, names in newcomers.groups(
+                hosts.plan, facts, entrances, is_further_run
+            ).items():
+                for name in names:
+                    groups.setdefault(name, []).append(group)
         for name in work.get("turns", ()):
             locked.setdefault(name, []).append("wants_turn")
         stacks = list(context.stacks) if run.several_stacks else []

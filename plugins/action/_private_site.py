@@ -82,7 +82,7 @@ class ActionModule(StackAction):
         self._print_links(self._read("link")["links"])
         entry = entry_of(self._stack, self._templar)
         is_clean = self._task.args.get("is_clean") and entry.name == entry.folder
-        if not (is_clean and further_run.is_possible()):
+        if not is_clean:
             return {}
         if not questions.is_confirmed(self._display, f"{UNCHECKED}\nOpen it to everybody?"):
             return {}

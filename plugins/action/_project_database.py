@@ -90,7 +90,6 @@ class ActionModule(ControllerAction):
                 f"service {service}: the stack {stack} must run exactly one task of it. Name its "
                 f"PostgreSQL service. It has: {', '.join(sorted(services)) or 'no services'}."
             )
-        further_run.check_options()
         if found and self._loses_backups():
             raise CopyError(NO_BACKUPS)
         new = Replacement(service, key) if key else Replacement.of(service, list(databases))
@@ -126,7 +125,6 @@ class ActionModule(ControllerAction):
         hosts = self._context.hosts
         if self._stack not in hosts.facts(hosts.primary).get("move_pages", ()):
             return printing.say(self._display, f"{text} already.") | {"is_moved": True}
-        further_run.check_options()
         if not (self._task.check_mode or self._run("rolling_update", **self._as_it_runs)):
             return {"changed": True, "is_moved": False}
         text += f". The maintenance page {'would go' if self._task.check_mode else 'is'} off."

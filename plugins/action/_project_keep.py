@@ -115,7 +115,6 @@ class ActionModule(ControllerAction):
         request = Request(self._stack, name, path, mounts.normal(self._word("to_folder")))
         plan = keep_plan.plan(request, facts)
         if plan.releases:
-            further_run.check_options()
             self._new_file(plan)
         elif not plan.advice:
             subject = f"the service {name}" if name else self._stack

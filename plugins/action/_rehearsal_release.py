@@ -22,10 +22,6 @@ class ActionModule(ControllerAction):
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         context = Context(self._loader, self._templar, task_vars)
-        try:
-            further_run.check_options()
-        except ValueError as problem:
-            return printing.refuse(self, str(problem))
         stack, show = context.run.stack, partial(printing.say, self._display, quoted=True)
         run = partial(further_run.run, show=show, values=context.values, stack=stack)
         choice = {name: args[name] for name in SPEC if args[name]}

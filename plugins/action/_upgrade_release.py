@@ -25,10 +25,6 @@ class ActionModule(ControllerAction):
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         context = Context(self._loader, self._templar, task_vars)
-        try:
-            further_run.check_options()
-        except ValueError as problem:
-            return printing.refuse(self, str(problem))
         variables: dict[str, Any] = {**AS_IT_RUNS, "stack": context.run.stack}
         run = partial(further_run.run, "rolling_update", values=context.values, own=["service"])
         show = partial(printing.say, self._display, quoted=True)

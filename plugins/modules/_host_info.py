@@ -137,6 +137,7 @@ WRITTEN_BY_ROLES = (
     host.SYSCTL_FILE,
     host.UNCHECKED_FILE,
     *ports_service.WRITTEN,
+    ports_service.CLIENTS_REFUSED_FILE,
     idle.PROGRAM,
     idle.UNIT,
     *metrics_timer.WRITTEN,

@@ -8,6 +8,7 @@ Any ansible-core release may change these. tests/unit/runtime/test_compat.py has
 import copy
 import gc
 import inspect
+import multiprocessing
 import os
 from collections.abc import Mapping, Set
 from typing import Any
@@ -15,6 +16,7 @@ from typing import Any
 from ansible import context
 from ansible.module_utils._internal._secrets import _secret_masker
 from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultSecretsContext
 from ansible.playbook.role_include import IncludeRole
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import action_loader
@@ -36,6 +38,17 @@ def extra_variables() -> dict[str, Any]:
 def controller_pid() -> int:
     """Return the pid of ansible-playbook. Call this in a task, which is a fork of it."""
     return os.getppid()
+
+
+def run_passwords() -> dict[str, Any]:
+    """Return the passwords that ansible-playbook has read at its start. Call this in a task.
+
+    An action's own play context would have those that the inventory gives its host.
+    """
+    typed = vars(multiprocessing.current_process())["_play_context"]
+    secrets = VaultSecretsContext.current().secrets
+    vault = [(label, os.fsdecode(secret.bytes)) for label, secret in secrets]
+    return {"ssh": typed.password, "become": typed.become_pass, "vault": vault}
 
 
 def detach_display() -> None:

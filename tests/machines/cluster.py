@@ -420,13 +420,19 @@ def result_of(words: Sequence[str]) -> dict[str, Any]:
 
 
 def run_here(
-    command: Sequence[str | Path], folder: Path, variables: Mapping[str, str], timeout: int
+    command: Sequence[str | Path],
+    folder: Path,
+    variables: Mapping[str, str],
+    timeout: int,
+    typed: str | None = None,
 ) -> subprocess.CompletedProcess[str]:
     """Runs a program on this computer; `stdout` has all that it printed, errors too."""
     return subprocess.run(
         command,
         cwd=folder,
         env=variables,
+        input=typed,
+        start_new_session=typed is not None,  # without a terminal, a prompt reads the input
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,

@@ -52,11 +52,12 @@ def _log():
     return ARTIFACTS / f"{cluster().machines.name}-commands.log"
 
 
-def monsterstack(folder, *words, version=PROJECT, env=(), public=True):
+def monsterstack(folder, *words, version=PROJECT, env=(), public=True, typed=None):
     """Return the exit code, output and result.json. `version` is the checkout whose command runs.
 
     The output also goes to artifacts/LAB-commands.log. Most tests request their sites as strangers,
-    so a new site gets --public. The released versions have no private sites.
+    so a new site gets --public. The released versions have no private sites. `typed` answers
+    prompts for passwords.
     """
     if public and version == PROJECT and words[0] in NEW_SITE:
         words = (*words, "--public")
@@ -64,7 +65,7 @@ def monsterstack(folder, *words, version=PROJECT, env=(), public=True):
     for stale in folder.glob("artifacts/*/result.json"):
         stale.unlink()
     began = time.monotonic()
-    done = run_here([sys.executable, "-m", "monsterstack", *words], folder, variables, 2400)
+    done = run_here([sys.executable, "-m", "monsterstack", *words], folder, variables, 2400, typed)
     seconds = round(time.monotonic() - began, 1)
     with _log().open("a") as log:
         log.write(f"{folder.name}$ monsterstack {' '.join(words)}\n{done.stdout}")

@@ -89,6 +89,7 @@ systemctl restart docker:
     - plugins/module_utils/postgres/creation.py  # tests/unit/postgres/test_stack.py::test_no_cluster_is_created_while_data_may_still_exist
     - plugins/module_utils/recovery/plan.py  # tests/unit/recovery/test_recover.py::test_the_recovery_plan_contains_only_the_remaining_steps
     - plugins/action/_replacement.py  # tests/unit/nodes/test_replacement.py::test_data_without_a_backup_needs_consent
+    - plugins/module_utils/volumes/lost_report.py  # tests/unit/nodes/test_replacement.py::test_data_waits_for_a_lost_repository_until_it_is_given_up
 -e dead:
   test: "tests/unit/nodes/test_dead_nodes.py::test_facts_are_gathered_from_a_node_declared_dead_if_it_responds"
   where:
@@ -101,7 +102,7 @@ systemctl restart docker:
 # In adoption.py it takes nothing away: tests/unit/release/test_adoption_playbook.py obeys it.
 # In node_drain.py it moves tasks off a node; quorum is never forced: tests/unit/nodes/test_modules.py.
 # In data.py it removes nothing: molecule/cluster/tests/test_5_storage.py finds the old data afterwards.
-# In images/request.py it only builds a missing tag.
+# In images/request.py it only builds a missing tag, and in _new_proxy_wait.py it only opens two ports.
 -e force:
   test: "tests/unit/backup/test_archive_plan.py::test_a_backup_with_two_managers_warns_of_the_brief_quorum_loss"
   where:
@@ -110,6 +111,7 @@ systemctl restart docker:
     - plugins/module_utils/preflight/stacks.py
     - plugins/module_utils/backup/archive_plan.py
     - plugins/module_utils/release/adoption.py
+    - plugins/modules/_new_proxy_wait.py
     - plugins/modules/_node_drain.py
 -e without:
   test: "tests/unit/backup/test_restore.py::test_starting_a_stack_empty_needs_the_without_variable_and_not_force"
