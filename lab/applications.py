@@ -24,9 +24,10 @@ MINIFLUX = Container(
 )
 
 
-def _entrypoint(name: str) -> tuple[str, ...]:
+def _entrypoint(*names: str) -> tuple[str, ...]:
     """The script is part of the image's settings, so an edit needs no new layer."""
-    return ("sh", "-c", (HERE / f"entrypoints/{name}.sh").read_text(), "entrypoint")
+    script = "".join((HERE / f"entrypoints/{name}.sh").read_text() for name in names)
+    return ("sh", "-c", script, "entrypoint")
 
 
 def minimal_system(user: str, number: int, home: str) -> tuple[str, ...]:
@@ -78,7 +79,7 @@ _MARIADB = Container(
         'cd "$1/usr/bin" && rm -f mariadb-binlog mariadb-conv mariadb-import mariadb-plugin '
         "mariadb-show mariadb-slap mariadb-tzinfo-to-sql mariadb-waitpid perror replace resolve_*",
     ),
-    entrypoint=_entrypoint("mariadb"),
+    entrypoint=_entrypoint("refusals", "mariadb"),
     command=("mariadbd",),
     volume="/var/lib/mysql",
     port=3306,
@@ -93,7 +94,7 @@ def under_upstream_names(postgres: Container) -> tuple[Container, ...]:
         replace(
             postgres,
             name="library/postgres",
-            entrypoint=_entrypoint("postgres"),
+            entrypoint=_entrypoint("refusals", "postgres"),
             user="",
             stop_signal="SIGINT",
         ),

@@ -1,7 +1,9 @@
 #!/bin/sh
 # An empty volume gets MARIADB_DATABASE, which belongs to MARIADB_USER with MARIADB_PASSWORD.
 set -eu
+[ "${1#-}" = "$1" ] || set -- mariadbd "$@"
 [ "$1" = mariadbd ] || exec "$@"
+check_mariadb /var/lib/mysql
 mkdir -p /run/mysqld
 chown mysql /run/mysqld
 # The lab's machines would need minutes to archive and restore the default log of 96 MB.

@@ -1,7 +1,9 @@
 #!/bin/sh
 # An empty volume gets POSTGRES_USER with POSTGRES_PASSWORD, and the database POSTGRES_DB.
 set -eu
+[ "${1#-}" = "$1" ] || set -- postgres "$@"
 [ "$1" = postgres ] || exec "$@"
+check_postgres
 owner=${POSTGRES_USER:-postgres}
 database=${POSTGRES_DB:-$owner}
 as_postgres() { start-stop-daemon -S -c 999:999 -x /usr/bin/env -p /none -- "$@"; }

@@ -1,7 +1,7 @@
 """A node whose containers are real database servers on loopback.
 
 A mount replaces its path in commands and variables. The servers are created as the entrypoints of
-the official images create them.
+the official images create them, and refuse the same.
 """
 
 import os
@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pymongo
 
-from tests.conda import installed
+from tests.conda import PROJECT, installed
 from tests.machines.s3 import free_ports
 from tests.volume_backup.node import Node
 
@@ -34,12 +34,15 @@ TARGETS = {
     "mariadbd": "/var/lib/mysql",
     "mysqld": "/var/lib/mysql",
 }
+REFUSALS = (PROJECT / "lab/entrypoints/refusals.sh").read_text()
 POSTGRES = """
+check_postgres
 [ -s "$PGDATA/PG_VERSION" ] || initdb --no-sync -U "$POSTGRES_USER" $POSTGRES_INITDB_ARGS \
   --pwfile=<(echo "$POSTGRES_PASSWORD")
 exec "$@" -k "$PGHOST"
 """
 MYSQL = """
+if [ "$1" = mysqld ]; then check_mysql /var/lib/mysql; else check_mariadb /var/lib/mysql; fi
 options=(--no-defaults --datadir=/var/lib/mysql --bind-address=127.0.0.1 --skip-name-resolve)
 if [ ! -d /var/lib/mysql/mysql ]; then
   if [ "$1" = mysqld ]; then "$1" "${options[@]}" "${@:2}" --initialize-insecure
@@ -53,6 +56,7 @@ fi
 exec "$1" "${options[@]}" --loose-mysqlx=OFF "${@:2}"
 """
 MONGODB = """
+check_mongodb
 [[ "$*" == *--dbpath* ]] || set -- "$@" --dbpath=/data/db
 exec "$@" --port="$PGPORT" --nounixsocket
 """
@@ -85,14 +89,16 @@ class Container:
             **dict.fromkeys(("HOME", "PGHOST"), str(self.home)),
             **dict.fromkeys(("PGPORT", "MYSQL_TCP_PORT"), port),
             "MYSQL_UNIX_PORT": str(socket),
+            "PG_MAJOR": CONDA.get(image, "").partition("postgresql=")[2],
             **{name: self.mapped(text) for name, text in variables.items()},
         }
-        files = {k[:-5]: Path(v).read_text().strip() for k, v in variables.items() if "_FILE" in k}
-        script = SCRIPTS.get(self.program, MYSQL)
+        (self.home / "mounts").write_text("".join(f"- - - - {one}\n" for one in mounts.values()))
+        script = REFUSALS.replace("/proc/self/mountinfo", "mounts")
+        script += SCRIPTS.get(self.program, MYSQL)
         with (self.home / "log").open("w") as log:
             self.process = subprocess.Popen(
                 [*UNPRIVILEGED, *map(self.mapped, ["bash", "-ec", script, "-", *command])],
-                env=self.variables | files,
+                env=self.variables,
                 cwd=self.home,
                 stdout=log,
                 stderr=log,
