@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import platform
 from pathlib import Path
@@ -44,7 +43,7 @@ def check_databases(root: Path) -> list[str]:
 
 def try_restore(repository: Repository, snapshot: Snapshot) -> str:
     """Restore into a scratch volume, and return what that has shown. Raises BackupError."""
-    size = json.loads(repository.run("--no-lock", "stats", "--json", snapshot.id))["total_size"]
+    size = repository.size_of(snapshot)
     with scratch(DRILL_VOLUME) as folder:
         need_space(size, folder, reserve(folder))
         with watched(folder):

@@ -116,7 +116,7 @@ def listing_of(entries: Iterable[Json]) -> Listing:
     parsed = []
     for one in entries:
         tags: dict[str, str] = dict(tag.split("=", 1) for tag in one["tags"] if "=" in tag)
-        node, at = tags.get("node", one["hostname"]), int(seconds_of(one["time"]))
+        node, at = str(tags.get("node", one["hostname"])), int(seconds_of(one["time"]))
         setup, since, adopts = (int(tags.get(name, 0)) for name in ("setup", "since", "adopts"))
         cluster, machine = tags.get("cluster", ""), tags.get("machine", "")
         writer = Writer(cluster, node, setup, at, since, bool(adopts), machine)
@@ -286,10 +286,20 @@ class Repository:
         only_reads = self.config.get("read_only") or load(ACCESS).get("problem")
         return ["--no-lock"] if only_reads else []
 
+    def size_of(self, snapshot: Snapshot) -> int:
+        """Return the bytes of a snapshot's files. Raises BackupError."""
+        output = self.run("--no-lock", "stats", "--json", snapshot.id)
+        # restic 0.19.0 prints its progress around the JSON.
+        if not (line := re.search(r"(?m)^\{.*\}", output)):
+            raise BackupError(f"restic gives no size for snapshot {snapshot.id[:8]}.")
+        return int(json.loads(line[0])["total_size"])
+
     def fetch(self, snapshot: Snapshot, folder: Path) -> Path:
-        """Restores into an empty folder, and reads every file back. Returns the volume's root."""
-        size = json.loads(self.run("--no-lock", "stats", "--json", snapshot.id))["total_size"]
-        free = shutil.disk_usage(folder).free
+        """Restores into an empty folder, and reads every file back. Returns the volume's root.
+
+        Those are the raw files, which dumps.restore makes usable.
+        """
+        size, free = self.size_of(snapshot), shutil.disk_usage(folder).free
         if size + SPARE_BYTES > free:
             raise BackupError(
                 f"{snapshot.volume} needs {(size + SPARE_BYTES) >> 20} MiB, and {folder} has "
