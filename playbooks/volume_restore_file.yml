@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/volume_restore_file.yml -e path=/app/media/a.jpg [-e snapshot=TIME]: restores one file
-# from the last snapshot that has it. No service stops, and one rename makes the change, so it takes no lock.
+# from the last snapshot that has it. No service stops, and one rename makes the change, so it locks no stack.
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:

@@ -88,7 +88,7 @@ def locate(engine: Engine, params: Api) -> dict[str, Any]:
     is_unproven = any(
         one["id"] == sources[0].id and one.get("unproven") for one in listed["snapshots"]
     )
-    if sources[0].is_dump or is_unproven:
+    if is_unproven or parts.is_dumped(pieces, listed["snapshots"], sources[0], inner):
         raise PartError(f"{place.target} has a database, which is only restored whole: {whole}")
     part = parts.find(pieces, sources, inner)
     entry = part.entry

@@ -120,7 +120,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.backup import archive_dumps, node_program
+from ..module_utils.backup import archive_dumps, node_program, usable
 from ..module_utils.backup.node_program import BackupError
 from ..module_utils.backup.tar_files import ArchiveError
 from ..module_utils.engine import commands, progress
@@ -130,7 +130,6 @@ from ..module_utils.stackfile import mounts
 from ..module_utils.volumes import folders, import_source, saved_copies
 from ..module_utils.volumes.data_folders import (
     MARK,
-    SIDE_FILES,
     STORAGE_SECONDS,
     bound_folder,
     command,
@@ -316,11 +315,9 @@ def copy_over(source: Path, target: Path) -> None:
 
 
 def side_files(root: Path, target: Path) -> list[Path]:
-    """Return the journals beside a file that a SQLite database replaces. They would damage it."""
-    if not root.is_file():
-        return []
-    with root.open("rb") as file:
-        suffixes = SIDE_FILES if file.read(16) == b"SQLite format 3\0" else ()
+    """Return the journals beside a file that a database replaces. They would damage it."""
+    is_database = root.is_file() and (usable.is_database(root) or usable.has_journal(target))
+    suffixes = usable.SIDE_FILES if is_database else ()
     return [one for suffix in suffixes if (one := Path(f"{target}{suffix}")).is_file()]
 
 

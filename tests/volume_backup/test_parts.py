@@ -148,8 +148,12 @@ def test_a_restored_file_sets_the_present_one_aside_and_a_repetition_changes_not
 
 @pytest.mark.parametrize(
     ("inner", "download"),
-    [("link/file", list), ("link", list), ("index.db", list), ("file", broken), ("file", list)],
-    ids=["through a link", "onto a link", "SQLite", "broken", "short"],
+    [
+        *((name, list) for name in ("link/file", "link")),
+        *((name, lambda: [b"old"]) for name in ("index.db", "index.db-wal")),
+        *(("file", download) for download in (broken, list)),
+    ],
+    ids=["through a link", "onto a link", "SQLite", "its WAL", "broken", "short"],
 )
 def test_a_rejected_restore_changes_no_file(restore, tmp_path, inner, download):
     (tmp_path / "host").mkdir()

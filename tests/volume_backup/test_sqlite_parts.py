@@ -38,6 +38,8 @@ def backups():
         crashed(data / "hot.db", "DELETE")
         (data / "cipher.db").write_bytes(b"encrypted" * 512)
         shutil.copy(data / "wal.db-wal", data / "cipher.db-wal")
+        (data / "duck").write_bytes(b"checksumDUCK")
+        (data / "duck.wal").write_text("commits")
         (data / "travel").write_text("a text")
         (data / "travel-journal").write_text("another text")
         for file in data.iterdir():
@@ -80,19 +82,24 @@ def test_a_downloaded_database_is_one_file_with_its_commits(download, name, snap
 
 def test_a_downloaded_folder_keeps_only_the_journals_that_sqlite_cannot_apply(download, capfd):
     folder, _part = download("")
-    others = ["cipher.db", "cipher.db-wal", "travel", "travel-journal"]
+    others = ["cipher.db", "cipher.db-wal", "duck", "duck.wal", "travel", "travel-journal"]
     assert sorted(os.listdir(folder)) == sorted([*DATABASES, *others])
-    assert capfd.readouterr().err.count("with its journal") == 1
+    assert capfd.readouterr().err.count("with its journal") == 2
     for name in others:
         (folder / name).unlink()
     for name in DATABASES:
         assert_consistent(folder / name, 1)
 
 
-def test_an_encrypted_database_is_downloaded_with_its_wal(download, capfd):
-    file, _part = download("cipher.db")
-    assert sorted(os.listdir(file.parent)) == ["cipher.db", "cipher.db-wal"]
-    assert "Keep cipher.db with its journal" in capfd.readouterr().err
+@pytest.mark.parametrize(("name", "wal"), [("cipher.db", "cipher.db-wal"), ("duck", "duck.wal")])
+def test_a_wal_that_sqlite_cannot_apply_comes_only_with_its_database(download, capfd, name, wal):
+    file, _part = download(name)
+    assert sorted(os.listdir(file.parent)) == [name, wal]
+    assert f"Keep {name} with its journal" in capfd.readouterr().err
+    with pytest.raises(parts.PartError, match=f"Name {name}, which"):
+        download(wal)
+    file.with_name(wal).unlink()  # its application has applied it
+    assert wal not in os.listdir(download("")[0])
 
 
 def test_an_edited_download_stays_and_a_deleted_ones_wal_is_not_applied(download, capfd):
@@ -132,6 +139,7 @@ def restore(backups, tmp_path, monkeypatch):
 
 @pytest.mark.parametrize("name", DATABASES)
 def test_a_deleted_database_returns_with_its_commits_once(restore, tmp_path, name):
+    (file_restore.SCRATCH / f"{file_restore.UNFINISHED}-of-a-killed-run").mkdir()
     assert "playbooks/restart.yml -e stack=shop" in restore(name)
     assert "is already as in" in restore(name)
     assert_consistent(tmp_path / "root" / name, 1)
@@ -155,12 +163,12 @@ def test_the_wal_of_a_lost_database_is_set_aside_while_a_task_has_it_open(
     assert_consistent(file, 1)
 
 
-@pytest.mark.parametrize("inner", ["wal.db", "wal.db-wal", "wal.db-shm", "cipher.db"])
+@pytest.mark.parametrize("inner", ["wal.db", "wal.db-wal", "wal.db-shm", "cipher.db", "duck"])
 def test_no_restore_touches_an_open_database_or_leaves_a_journal_out(restore, tmp_path, inner):
     file = create(tmp_path / "root/wal.db", "WAL", 5)
     with contextlib.closing(sqlite3.connect(file)) as task:
         task.executescript("INSERT INTO done VALUES (7)")
-        with pytest.raises(parts.PartError, match="Restore its volume"):
+        with pytest.raises(parts.PartError, match=r"Restore its volume|Name wal\.db, which"):
             restore(inner)
         assert sorted(os.listdir(file.parent)) == ["wal.db", "wal.db-shm", "wal.db-wal"]
     assert query(file, "SELECT * FROM done") == (7,)

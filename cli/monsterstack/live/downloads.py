@@ -11,7 +11,7 @@ from typing import Any
 
 import click
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import parts, sqlite_files
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import parts, usable
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.units import size_text
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime import ignored_folders
 
@@ -35,13 +35,15 @@ def _unfinished(target: Path, size: int) -> Iterator[Path]:
             f"The download needs {size_text(size)}, and {FOLDER} has {size_text(free)} free."
         )
     folder = target.with_name(f".{target.name[:100]}.part")
-    shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir(0o700, parents=True)
-    try:
-        yield folder / target.name
-        _merge(folder, target.parent)
-    finally:
-        shutil.rmtree(folder)
+    target.parent.mkdir(parents=True, exist_ok=True)
+    with parts.locked(target.parent):
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir(0o700)
+        try:
+            yield folder / target.name
+            _merge(folder, target.parent)
+        finally:
+            shutil.rmtree(folder)
 
 
 def _merge(new: Path, target: Path) -> None:
@@ -49,21 +51,18 @@ def _merge(new: Path, target: Path) -> None:
     present = set()
     for entry in sorted(new.iterdir()):  # a database comes before its journals
         moved = target / entry.name
+        sides = [entry.name + end for end in usable.SIDE_FILES] if usable.is_database(entry) else []
         if entry.is_dir() and moved.is_dir() and not (entry.is_symlink() or moved.is_symlink()):
             _merge(entry, moved)
         elif moved.exists(follow_symlinks=False):
-            if _is_database(entry):
-                present |= {entry.name + suffix for suffix in sqlite_files.SIDE_FILES}
+            if sides:
+                present.update(sides)
                 _note_present(moved)
         elif entry.name not in present:
-            # SQLite would apply the journals of a deleted download to this one.
-            for suffix in sqlite_files.SIDE_FILES if _is_database(entry) else ():
-                Path(f"{moved}{suffix}").unlink(missing_ok=True)
+            # The journals of a deleted download would be applied to this one.
+            for name in sides:
+                (target / name).unlink(missing_ok=True)
             entry.rename(moved)
-
-
-def _is_database(path: Path) -> bool:
-    return path.is_file(follow_symlinks=False) and bool(sqlite_files.find(path))
 
 
 def _note_present(path: Path) -> None:
@@ -71,7 +70,7 @@ def _note_present(path: Path) -> None:
 
 
 def _note_journals(name: str, problem: str) -> None:
-    note(f"Keep {printable(name)} with its journal, which SQLite cannot apply here: {problem}")
+    note(f"Keep {printable(name)} with its journal, which cannot be applied here: {problem}")
 
 
 def save_part(target: Path, program: parts.Program, part: parts.Part) -> None:
@@ -110,7 +109,7 @@ def save_folder(target: Path, pieces: Iterator[bytes], size: int, prefix: str) -
                     note(f"Left out: {problem}")
                 archive.members.clear()  # type: ignore[attr-defined]  # it would keep each header
         stream.read()  # a failure of the sender comes after its last byte
-        for database, reason in sqlite_files.settle_below(folder).items():
+        for database, reason in usable.make_usable(folder).items():
             _note_journals(str(database.relative_to(folder)), reason)
 
 

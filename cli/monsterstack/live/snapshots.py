@@ -93,12 +93,18 @@ class Backups:
     def list_files(self, path: str) -> None:
         place, inner = parts.locate(self._places, path, self._service)
         source, *earlier = self._candidates(place)
-        if source.is_dump:
-            raise PartError(f"{path} has a dump. Get it: {self._advice('download', place.service)}")
+        self._reject_dumped(place, source, inner)
         if not self._print_files(place, source, inner):
             self._print_files(
                 place, parts.find(self._program, [source, *earlier], inner).source, inner
             )
+
+    def _reject_dumped(
+        self, place: Place, source: Source, inner: str, or_above: bool = False
+    ) -> None:
+        if parts.is_dumped(self._program, self._listed["snapshots"], source, inner, or_above):
+            path = mounts.normal(posixpath.join(place.target, inner))
+            raise PartError(f"{path} has a dump. Get it: {self._advice('download', place.service)}")
 
     def _print_files(self, place: Place, source: Source, inner: str) -> bool:
         """Print each line as it arrives, and return whether the snapshot has the path."""
@@ -129,12 +135,12 @@ class Backups:
     def _download_path(self, path: str) -> Path:
         place, inner = parts.locate(self._places, path, self._service)
         sources = self._candidates(place)
-        if sources[0].is_dump:
-            raise PartError(f"{path} has a dump. Get it: {self._advice('download', place.service)}")
+        self._reject_dumped(place, sources[0], inner, or_above=True)
         part = parts.find(self._program, sources, inner, measures=True)
         if part.entry.kind not in ("file", "dir"):
             raise PartError(f"{path} is neither a file nor a folder. Download its folder.")
-        return self._save(part, path.lstrip("/"))
+        # Two services' snapshots can have the same path and the same second.
+        return self._save(part, (self._service + path).lstrip("/"))
 
     def _download_dump(self, service: str) -> Path:
         snapshots = self._listed["snapshots"]

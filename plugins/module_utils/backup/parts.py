@@ -4,8 +4,11 @@
 
 from __future__ import annotations
 
+import contextlib
+import fcntl
 import json
 import math
+import os
 import posixpath
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
@@ -16,9 +19,10 @@ from ..model.api import Api
 from ..model.run_labels import labels_of
 from ..stackfile import mounts
 from ..stackfile.schedule import is_run
-from . import restores, sqlite_files
+from . import restores, usable
 from .restores import STACK, Request, plain_name
 from .snapshot_choice import Source, Target, choose
+from .sqlite_files import JOURNAL_MAGICS
 
 LIST = "ansible-playbook playbooks/volume_backup.yml -e do=list"
 
@@ -59,7 +63,7 @@ class Entry:
 class Part:
     """What a snapshot has at a path. A folder's `size` is that of all its files, if asked for.
 
-    A file's `journals` are the suffixes of SQLite's journals beside it, which count in its `size`.
+    A file's `journals` are the suffixes of the journals beside it, which count in its `size`.
     """
 
     source: Source
@@ -162,8 +166,20 @@ def path_in(source: Source, inner: str) -> str:
     return posixpath.join(source.path, inner) if inner else source.path
 
 
+def is_dumped(
+    program: Program, snapshots: Sequence[Api], source: Source, inner: str, or_above: bool = False
+) -> bool:
+    """Whether a snapshot has a dump in place of a path, or with `or_above` of a part of it."""
+    if not source.is_dump:
+        return False
+    folder = next(snapshot["dump"] for snapshot in snapshots if snapshot["id"] == source.id)
+    server = json.loads(b"".join(contents(program, source.id, f"{folder}/manifest.json")))["server"]
+    path, data = mounts.normal(posixpath.join(server["target"], inner)), server["data"]
+    return mounts.is_within(path, data) or (or_above and mounts.is_within(data, path))
+
+
 def look_up(program: Program, source: Source, path: str, measures: bool = False) -> Part | None:
-    suffixes = {path + suffix: suffix for suffix in sqlite_files.JOURNALS}
+    suffixes = {path + suffix: suffix for suffix in usable.JOURNALS}
     own, size, journals = None, 0, {}
     for entry in entries(program, source, path, *suffixes, recursive=measures):
         if mounts.is_within(entry.path, path):
@@ -180,11 +196,36 @@ def find(program: Program, sources: Sequence[Source], inner: str, measures: bool
     """Return a path from the first snapshot that has it. Raises PartError."""
     for source in sources:
         if part := look_up(program, source, path_in(source, inner), measures):
+            _reject_side_file(program, part)
             return part
     older = " or an earlier one" if len(sources) > 1 else ""
     option = f" --stack {sources[0].stack}" if sources[0].stack else ""
     advice = f"To list a folder: monsterstack volume files FOLDER{option}"
     raise PartError(f"{inner} is not in {sources[0]}{older}. {advice}")
+
+
+def _reject_side_file(program: Program, part: Part) -> None:
+    """A journal is of no use alone, and damages its database as that is at any other time."""
+    path = usable.database_of(part.entry.path) if part.entry.kind == "file" else ""
+    database = look_up(program, part.source, path) if path else None
+    if not database or database.entry.kind != "file":
+        return
+    if _head(program, part).startswith(JOURNAL_MAGICS) or usable.starts_a_database(
+        _head(program, database)
+    ):
+        name = posixpath.basename(path)
+        raise PartError(
+            f"{posixpath.basename(part.entry.path)} is a part of the database {name}. "
+            f"Name {name}, which comes with all its commits."
+        )
+
+
+def _head(program: Program, part: Part) -> bytes:
+    head = b""
+    # A session takes its next request only after the last piece.
+    for piece in contents(program, part.source.id, part.entry.path):
+        head = (head + piece[:100])[:100]
+    return head
 
 
 def contents(program: Program, snapshot: str, path: str) -> Iterator[bytes]:
@@ -193,13 +234,24 @@ def contents(program: Program, snapshot: str, path: str) -> Iterator[bytes]:
 
 
 def save(program: Program, snapshot: str, path: str, journals: Sequence[str], file: Path) -> str:
-    """Write a file into a private folder, and apply its journals if it is a SQLite database.
+    """Write a file into a private folder, and apply its journals if it is a database.
 
-    Return why SQLite cannot apply them, or "". They are then beside the file.
+    Return why they cannot be applied, or "". They are then beside the file.
     """
     for suffix in ("", *journals):
         copy = Path(f"{file}{suffix}")
         copy.touch(0o600, exist_ok=False)
         with copy.open("wb") as stream:
             stream.writelines(contents(program, snapshot, path + suffix))
-    return sqlite_files.settle_below(file).get(file, "")
+    return usable.make_usable(file).get(file, "")
+
+
+@contextlib.contextmanager
+def locked(folder: Path) -> Iterator[None]:
+    """Wait until no other run has locked a folder. A killed run holds no lock."""
+    descriptor = os.open(folder, os.O_DIRECTORY)
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX)
+        yield
+    finally:
+        os.close(descriptor)

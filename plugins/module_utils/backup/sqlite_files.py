@@ -1,9 +1,8 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find SQLite databases by their content, and apply the journals of those out of a snapshot.
+"""Find SQLite databases by their content, and apply their journals.
 
-A snapshot has an idle database as plain files, and its last commits may be only in its WAL. So
-every way out of a snapshot ends with `settle_below`. The backup program runs this file too.
+The backup program runs this file too.
 """
 
 from __future__ import annotations
@@ -102,32 +101,3 @@ def settle(database: Path) -> None:
         raise sqlite3.OperationalError("its WAL cannot be applied")
     for suffix in SIDE_FILES:
         Path(f"{database}{suffix}").unlink(missing_ok=True)
-
-
-def settle_below(root: Path) -> dict[Path, str]:
-    """Settle the databases at or below `root`. Return why some of them keep their journals.
-
-    A damaged or encrypted database must not prevent the restore of the rest.
-    """
-    if root.is_file():
-        paths = [f"{root}{suffix}" for suffix in SIDE_FILES if os.path.exists(f"{root}{suffix}")]
-    else:
-        paths = [path for path, _size in files_below(root, ()) if path.endswith(SIDE_FILES)]
-    problems = {}
-    for database in sorted({Path(path.rpartition("-")[0]) for path in paths}):
-        try:
-            if not os.path.isfile(database) or database.is_symlink():
-                continue
-            if header_of(database).startswith(MAGIC):
-                settle(database)
-            elif any(map(_is_journal, (f"{database}{suffix}" for suffix in JOURNALS))):
-                problems[database] = "it is encrypted or damaged"
-        except (sqlite3.Error, OSError) as error:
-            problems[database] = str(error)
-    return problems
-
-
-def _is_journal(path: str) -> bool:
-    with contextlib.suppress(OSError):
-        return header_of(path).startswith(JOURNAL_MAGICS)
-    return False

@@ -25,7 +25,6 @@ MARK = "restored.json"
 STORAGE_SECONDS = "60"
 # The endings of SQLite's files beside a database. The journals have committed transactions.
 JOURNALS = ("-wal", "-journal")
-SIDE_FILES = (*JOURNALS, "-shm")
 
 
 def command(*words: str) -> str:

@@ -10,6 +10,7 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import os
+import secrets
 import shutil
 import stat
 import tempfile
@@ -24,7 +25,7 @@ from ..backup.parts import PartError
 from ..backup.sqlite_files import JOURNAL_MAGICS, JOURNALS, MAGIC, SIDE_FILES
 from .data_folders import need_space
 
-UNFINISHED = ".monsterstack-restoring"
+UNFINISHED = ".monsterstack-restoring"  # begins the names of unfinished files and folders
 SCRATCH = Path("/var/tmp")  # /tmp may be in memory
 BLOCK = 2**20
 NAME_MAX = 255
@@ -88,51 +89,67 @@ def fetched(program: parts.Program, file: Located) -> Iterator[tuple[Wanted, Dow
     if not file.journals:
         yield wanted, partial(parts.contents, program, file.snapshot, file.saved)
         return
-    need_space(wanted.size, SCRATCH, "the file")
-    with tempfile.TemporaryDirectory(prefix="monsterstack-restoring.", dir=SCRATCH) as folder:
-        copy = Path(folder, "file")
-        if problem := parts.save(program, file.snapshot, file.saved, file.journals, copy):
-            name = PurePosixPath(file.saved).name
-            raise PartError(f"SQLite cannot apply the journal of {name}: {problem}. {WHOLE}")
-        with copy.open("rb") as settled:
-            yield replace(wanted, size=copy.stat().st_size), partial(_blocks, settled)
+    with contextlib.ExitStack() as files:
+        with parts.locked(SCRATCH):
+            for leftover in SCRATCH.glob(f"{UNFINISHED}*"):
+                shutil.rmtree(leftover, ignore_errors=True)
+            need_space(wanted.size, SCRATCH, "the file")
+            with tempfile.TemporaryDirectory(prefix=UNFINISHED, dir=SCRATCH) as folder:
+                copy = Path(folder, "file")
+                if problem := parts.save(program, file.snapshot, file.saved, file.journals, copy):
+                    name = PurePosixPath(file.saved).name
+                    raise PartError(f"The journal of {name} cannot be applied: {problem}. {WHOLE}")
+                settled = files.enter_context(copy.open("rb"))
+        yield replace(wanted, size=os.fstat(settled.fileno()).st_size), partial(_blocks, settled)
 
 
 def restore(
     root: Path, wanted: Wanted, download: Download, aside: Callable[[], Path], dry: bool
 ) -> Outcome:
-    """Write the file, and copy what it replaces below `aside()`.
+    """Write the file, and copy what it replaces below `aside()`. Runs for one volume take turns.
 
     Raises PartError, BackupError and OSError.
     """
     path = PurePosixPath(wanted.inner)
-    _reject_side_file(root, path)
+    # An application may hold a lock on the volume's own folder.
+    with parts.locked(root.parent):
+        _reject_side_file(root, path)
+        with _regular(root, path, must=True) as present, _side_files(root, path) as sides:
+            is_alone = not _has_journal(path, sides)
+            if present and is_alone and _is_same(present, wanted.size, download):
+                return Outcome(False)
+            is_sqlite = bool(sides) and next(iter(download()), b"").startswith(MAGIC)
+        with _replaced(root, path, is_sqlite) as replaced:
+            sizes = [os.fstat(file.fileno()).st_size for file in replaced.values()]
+            need_space(wanted.size + sum(sizes), root, "the file")
+        return Outcome(True, tuple(replaced)) if dry else _exchange(root, wanted, download, aside)
+
+
+def _exchange(root: Path, wanted: Wanted, download: Download, aside: Callable[[], Path]) -> Outcome:
+    path = PurePosixPath(wanted.inner)
+    with _folder(root, path.parent, creates=True) as folder, _unfinished(folder) as unfinished:
+        is_sqlite = _write(folder, unfinished, wanted, download()).startswith(MAGIC)
+        # The application may have written the file during the download.
+        with _replaced(root, path, is_sqlite) as replaced:
+            for name, file in replaced.items():
+                _keep(file, aside() / path.with_name(name))
+        for name in (stale := replaced.keys() - {path.name}):
+            os.unlink(name, dir_fd=folder)
+        os.rename(unfinished, path.name, src_dir_fd=folder, dst_dir_fd=folder)
+        os.fsync(folder)
+    return Outcome(True, tuple(replaced), is_sqlite or bool(stale))
+
+
+@contextlib.contextmanager
+def _replaced(root: Path, path: PurePosixPath, is_sqlite: bool) -> Iterator[dict[str, BinaryIO]]:
+    """Yield the files that have to go for the restored one, by name. Raises PartError."""
     with _regular(root, path, must=True) as present, _side_files(root, path) as sides:
         has_journal = _has_journal(path, sides)
-        if present and not has_journal and _is_same(present, wanted.size, download):
-            return Outcome(False)
-        # SQLite would apply the journals of a lost database to the restored one, and corrupt it.
-        is_plain = bool(sides) and next(iter(download()), b"").startswith(MAGIC)
-        if present and (_starts(present, MAGIC) or (has_journal and not is_plain)):
+        if present and (_starts(present, MAGIC) or (has_journal and not is_sqlite)):
             raise _in_use(path.name)
-        stale = sides if is_plain or has_journal else {}
-        replaced = {**({path.name: present} if present else {}), **stale}
-        sizes = [os.fstat(file.fileno()).st_size for file in replaced.values()]
-        need_space(wanted.size + sum(sizes), root, "the file")
-        if dry:
-            return Outcome(True, tuple(replaced))
-        with _folder(root, path.parent, creates=True) as folder:
-            try:
-                is_database = _write(folder, wanted, download()).startswith(MAGIC)
-                for name, file in replaced.items():
-                    _keep(file, aside() / path.with_name(name))
-                for name in stale:
-                    os.unlink(name, dir_fd=folder)
-                os.rename(UNFINISHED, path.name, src_dir_fd=folder, dst_dir_fd=folder)
-                os.fsync(folder)
-            finally:
-                _discard(folder)
-        return Outcome(True, tuple(replaced), is_database or bool(stale))
+        # SQLite would apply the journals of a lost database to the restored one, and corrupt it.
+        stale = sides if is_sqlite or has_journal else {}
+        yield {**({path.name: present} if present else {}), **stale}
 
 
 def _in_use(name: str) -> PartError:
@@ -224,16 +241,28 @@ def _is_same(present: BinaryIO, size: int, download: Download) -> bool:
     return _digest(_blocks(present)) == _digest(download())
 
 
-def _discard(folder: int) -> None:
+@contextlib.contextmanager
+def _unfinished(folder: int) -> Iterator[str]:
+    """Yield a name that no other run has, also on another node. Remove those of killed runs."""
+    for name in os.listdir(folder):
+        if name.startswith(UNFINISHED):
+            _discard(folder, name)
+    own = f"{UNFINISHED}.{secrets.token_hex(8)}"
+    try:
+        yield own
+    finally:
+        _discard(folder, own)
+
+
+def _discard(folder: int, name: str) -> None:
     with contextlib.suppress(FileNotFoundError):
-        os.unlink(UNFINISHED, dir_fd=folder)
+        os.unlink(name, dir_fd=folder)
 
 
-def _write(folder: int, wanted: Wanted, pieces: Iterable[bytes]) -> bytes:
-    """Write the unfinished file, and return its first bytes."""
-    _discard(folder)
+def _write(folder: int, name: str, wanted: Wanted, pieces: Iterable[bytes]) -> bytes:
+    """Write a new file, and return its first bytes."""
     flags = os.O_RDWR | os.O_CREAT | os.O_EXCL
-    with open(os.open(UNFINISHED, flags, 0o600, dir_fd=folder), "wb") as file:
+    with open(os.open(name, flags, 0o600, dir_fd=folder), "wb") as file:
         file.writelines(pieces)
         if file.tell() != wanted.size:
             raise PartError(f"the download has {file.tell()} of {wanted.size} bytes.")

@@ -223,13 +223,18 @@ def test_a_single_file_is_restored_and_the_current_one_set_aside(host):
     assert (host.path.read_text(), (host.aside / "now").read_text()) == ("then", "now")
 
 
-def test_the_wal_of_a_single_sqlite_file_is_set_aside_with_it(host):
-    (host.path / "now-wal").write_text("newer pages")
-    (host.saved / "then").write_bytes(b"SQLite format 3\0")
+@pytest.mark.parametrize(
+    ("database", "wal"),
+    [(b"SQLite format 3\0", b"newer pages"), (b"encrypted", b"\x37\x7f\x06\x82")],
+    ids=["plain", "encrypted"],
+)
+def test_the_wal_of_a_single_sqlite_file_is_set_aside_with_it(host, database, wal):
+    (host.path / "now-wal").write_bytes(wal)
+    (host.saved / "then").write_bytes(database)
     host.path, host.saved = host.path / "now", host.saved / "then"
     host.restore()
     assert "now-wal" not in names(host.path.parent)
-    assert (host.aside / "now-wal").read_text() == "newer pages"
+    assert (host.aside / "now-wal").read_bytes() == wal
 
 
 def test_a_link_in_the_backup_removes_nothing_elsewhere(host, tmp_path):

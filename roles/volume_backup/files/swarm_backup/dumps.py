@@ -9,11 +9,13 @@ import contextlib
 import hashlib
 import json
 import os
-from collections.abc import Iterator, Sequence
-from dataclasses import asdict, dataclass
+import tempfile
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import asdict, dataclass, replace
+from functools import partial
 from pathlib import Path
 
-from . import mysql, sqlite_files
+from . import mysql
 from .capacity import CapacityError, need_space, reserve, scratch, watched
 from .databases import Database, Recipe, Server, databases_in
 from .dialects import dialect_of
@@ -22,9 +24,11 @@ from .loader import Loader, Manifest, remove_loader
 from .repository import DUMP_VOLUME, SPARE_BYTES, Repository, Snapshot
 from .snapshot import COPIES_VOLUME, pattern
 from .system import LOCK_SECONDS, STATE, BackupError, load, run, write
+from .usable import make_usable
 
 TRIAL_VOLUME = "swarm-backup-trial"
 MANIFEST, KEPT = "manifest.json", "files"
+REPLACED = ".replaced."  # begins the name of the folder with files that were in a load's way
 SERVERS = STATE / "servers.json"  # a stopped service has no container that would describe it
 LOADED = STATE / "loaded.json"  # by volume, the fingerprint of the last dump that has loaded
 
@@ -145,22 +149,28 @@ def doubt(volume: str) -> None:
     write(LOADED, json.dumps({**load(LOADED), volume: ""}))
 
 
-def restore(repository: Repository, snapshot: Snapshot, folder: Path, trial: bool = False) -> Path:
-    """Fetch a snapshot into an empty folder, and load its dump. Return the volume's root.
+def restore(
+    repository: Repository,
+    snapshot: Snapshot,
+    folder: Path,
+    trial: bool = False,
+    load_dump: Callable[[Path, Path], None] | None = None,
+) -> Path:
+    """Fetch a snapshot into an empty folder, and make it usable. Return the volume's root.
 
-    A `trial` leaves capacity to the applications, or raises CapacityError.
+    A `trial` leaves capacity to the applications, or raises CapacityError. `load_dump` gets the
+    dump's folder and that root, if the dump is for another server than its own.
     """
     discard()
-    root = repository.fetch(snapshot, folder)
-    sqlite_files.settle_below(root)
-    if snapshot.dump:
-        saved = folder / snapshot.dump.lstrip("/")
-        load_saved(saved, root, snapshot.volume, repository.config["hook_timeout"], trial)
+    root, seconds = repository.fetch(snapshot, folder), repository.config["hook_timeout"]
+    own = partial(load_saved, volume=snapshot.volume, seconds=seconds, trial=trial)
+    saved = folder / snapshot.dump.lstrip("/")
+    make_usable(root, partial(load_dump or own, saved) if snapshot.dump else None)
     return root
 
 
 def load_saved(saved: Path, root: Path, volume: str, seconds: float, trial: bool) -> None:
-    """Load the dump in the folder `saved` into a copy of its volume, whose data directory is empty.
+    """Load the dump in the folder `saved` into a copy of its volume.
 
     Raises BackupError, OSError.
     """
@@ -174,18 +184,61 @@ def read_manifest(saved: Path) -> Manifest:
     return Manifest(**{**fields, "server": Server(**fields["server"])})
 
 
-def load_into(loader: Loader, manifest: Manifest, saved: Path) -> None:
-    """Load the dump in the folder `saved`, and add its settings. Raises BackupError, OSError."""
+def load_into(loader: Loader, manifest: Manifest, saved: Path, like: Path | None = None) -> None:
+    """Load the dump in the folder `saved`, and add its settings. Raises BackupError, OSError.
+
+    The server gets only empty folders, as in `prove`: an image refuses to create a database beside
+    the data of another version. The volume's other files stay. The data directory gets the owner
+    of the folder `like`, by default of the one that was dumped.
+    """
     server, root = loader.server, loader.root
     if (data := server.folder(root)).resolve() != server.folder(root.resolve()):
         raise BackupError(f"{server.data} is a symbolic link in this snapshot.")
+    _create_folders(root, data, like or manifest.server.folder(root))
     need_space(manifest.size, root, reserve(root) if loader.trial else SPARE_BYTES)
-    loader.load(manifest, saved)
+    with tempfile.TemporaryDirectory(dir=root.parent) as folder:
+        empty_like(root, data, loaded := Path(folder, "root"))
+        replace(loader, root=loaded).load(manifest, saved)
+        _move_in(loaded, root, data.relative_to(root))
     # Another image may run the server under another user ID.
     owner = data.stat()
     for entry in (saved / KEPT).rglob("*"):
         os.chown(entry, owner.st_uid, owner.st_gid, follow_symlinks=False)
     _copy(list((saved / KEPT).iterdir()), data)
+
+
+def _create_folders(root: Path, data: Path, like: Path) -> None:
+    """Create the folders down to a data directory, which may have moved since the dump."""
+    status, inner = like.stat(), data.relative_to(root)
+    for folder in (root / one for one in reversed([inner, *inner.parents])):
+        if folder in (data, like) or not folder.exists():
+            folder.mkdir(exist_ok=True)
+            os.chown(folder, status.st_uid, status.st_gid)
+            folder.chmod(status.st_mode if folder == data else 0o755)
+
+
+def _move_in(loaded: Path, root: Path, data: Path) -> None:
+    """Move all that a server has written into the volume. `data` is relative to both folders.
+
+    An older server's files may be in the way. They are set aside, and never mixed with the new.
+    """
+    above = list(data.parents)
+    names = [one / entry.name for one in above or [data] for entry in (loaded / one).iterdir()]
+    names = [name for name in names if name not in above]
+    for name in names:
+        with contextlib.suppress(OSError):
+            (root / name).rmdir()
+    if taken := [name for name in names if os.path.lexists(root / name)]:
+        taken = taken if above else [Path(entry.name) for entry in root.iterdir()]
+        aside = Path(tempfile.mkdtemp(prefix=REPLACED, dir=root))
+        for name in taken:
+            (aside / name).parent.mkdir(parents=True, exist_ok=True)
+            (root / name).rename(aside / name)
+    for name in names:
+        (loaded / name).rename(root / name)
+    status = loaded.stat()
+    os.chown(root, status.st_uid, status.st_gid)
+    root.chmod(status.st_mode)
 
 
 def _remember(server: Server) -> None:

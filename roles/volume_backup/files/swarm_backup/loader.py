@@ -23,6 +23,8 @@ from .system import BackupError, run
 LOADER = "swarm-backup-load"
 MOUNTED = "/swarm-backup.sql"
 LOAD_SECONDS = 86400
+# A log line about a failure, except one about a client that came too early. MongoDB logs JSON.
+FAILURE = re.compile(r'(?i)(\b(error|fatal|panic)\b|"s":"[EF]")(?!.*database system is)')
 
 
 @dataclass(frozen=True)
@@ -225,5 +227,12 @@ def _state(key: str) -> int:
 
 
 def _last_words() -> str:
-    log = docker("GET", f"/containers/{LOADER}/logs?stdout=true&stderr=true&tail=5") or b""
-    return " ".join(re.sub(rb"(?s)[\x01\x02]\0\0\0.{4}", b"", log).decode(errors="replace").split())
+    path = f"/containers/{LOADER}/logs?stdout=true&stderr=true&tail=50"
+    return cause_in(docker("GET", path, kept=2**16) or b"")
+
+
+def cause_in(log: bytes) -> str:
+    """Return a container's log from its first failure on, or else its last lines."""
+    lines = re.sub(rb"(?s)[\x01\x02]\0\0\0.{4}", b"", log).decode(errors="replace").splitlines()
+    first = next((number for number, line in enumerate(lines) if FAILURE.search(line)), -5)
+    return " ".join(" ".join(lines[first:]).split())[:1000]

@@ -52,6 +52,11 @@ def at_risk(kinds: Mapping[Path, str]) -> dict[Path, str]:
     return {place: kind for place, kind in kinds.items() if kind not in SAFE_KINDS}
 
 
+def is_shut_down(place: Path, kind: str) -> bool:
+    """Whether these are the files of a stopped PostgreSQL, such as pg_upgrade leaves behind."""
+    return kind == "PostgreSQL" and not (place / "postmaster.pid").exists()
+
+
 def fingerprint(places: Collection[Path]) -> int:
     """Return a number that changes with each write to the files at or below these places."""
     total = 0
