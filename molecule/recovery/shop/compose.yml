@@ -10,7 +10,7 @@ services:
       SECRET_KEY: ${SECRET_KEY}
       DATABASE_URL: postgres://shop:${POSTGRES_PASSWORD}@db:5432/shop
     ports: ["8000:8000"]
-    volumes: ["uploads:/uploads", "state:/state", "exports:/exports"]  # exports stays empty
+    volumes: ["uploads:/uploads", "state:/state", "exports:/exports"]  # the shop's exports stays empty
     restart: unless-stopped
 
   db:

@@ -2,10 +2,13 @@
 
 import json
 import shlex
+import sqlite3
+from contextlib import closing
 from functools import partial
 
 import pytest
 
+from tests.machines import idle_database
 from tests.machines.cluster import until
 from tests.machines.dry_runs import dry_run
 from tests.machines.growth import VARIABLES
@@ -111,10 +114,47 @@ def test_a_second_run_changes_nothing_and_the_doctor_is_content(store, repositor
     assert backup_problems(store) == []
 
 
+def test_an_idle_sqlite_database_comes_back_whole_by_every_way(store, new, undo):
+    """test_6_wiped_server.py tests `recover`."""
+    name, rows, stack = idle_database.NAME, idle_database.ROWS, ("--stack", "store")
+    undo(new.run, "docker volume ls -q --filter name=exports.before | xargs -r docker volume rm")
+    idle_database.write(new)
+    run_scheduled_backup(new)
+    *_earlier, snapshot = (
+        one["id"] for one in snapshots_by(new) if one["volume"] == "store_exports"
+    )
+    assert f"{name}-wal" in new.run(f"swarm-backup restic ls {snapshot}")
+
+    for path in (f"/exports/{name}", "/exports"):
+        saved = store.folder / store.succeed("volume", "download", *stack, path).output.split()[-1]
+        file = saved / name if saved.is_dir() else saved
+        with closing(sqlite3.connect(file)) as database:
+            assert database.execute("SELECT count(*) FROM notes").fetchone() == (rows,)
+        file.unlink()
+
+    for words in (("restore-file", f"/exports/{name}"), ("restore", "exports")):
+        new.run(f"rm {idle_database.FOLDER}/{name}")
+        store.succeed("volume", *words, *stack)
+        assert new.run(f"ls -A {idle_database.FOLDER}").split() == [name]
+        assert idle_database.rows(new) == rows
+
+    # The store has no staging, so this is only the node's part of `volume load`.
+    loaded = new.run(f"swarm-backup fetch {snapshot} $(mktemp -d) store_exports", 300)
+    assert idle_database.rows(new, loaded.strip()) == rows
+    new.run("systemctl start swarm-backup@drill.service", 900)
+    drilled = json.loads(new.run("cat /var/lib/swarm-backup/drill.status"))["lines"]
+    assert (
+        f"store_exports: snapshot {snapshot[:8]} is intact; files: 1; SQLite databases: 1"
+        in drilled
+    )
+    store.assert_has(store.acknowledged())
+
+
 def test_the_scheduled_backup_runs_during_writes(store, new):
     """Its snapshots are the last ones, and test_6_wiped_server.py recovers them."""
     store.inside("db", f"psql -v ON_ERROR_STOP=1 -U shop -c {shlex.quote(UNLOADABLE)}")
     store.inside("web", "sh -c 'mkdir -p /media && echo picture >/media/photo.jpg'")
+    idle_database.write(new)
     earlier = snapshots_by(new)
     with repeating(store.store, 0.2) as written:
         until(lambda: len(written) > 10, 120, "the writes")

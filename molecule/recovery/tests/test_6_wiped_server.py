@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.machines import idle_database
 from tests.machines.cluster import until
 from tests.machines.recovery import VOLUMES, Store, repeating, restored, wait_for, wipe
 
@@ -47,6 +48,7 @@ def test_a_dump_that_needs_repairs_and_sqlite_are_whole(store, old):
     check = "import sqlite3, sys; print(*sqlite3.connect(sys.argv[1]).execute(sys.argv[2]))"
     file = f"{VOLUMES}/store_state/_data/index.db"
     assert old.run(f'python3 -c "{check}" {file} "PRAGMA integrity_check"') == "('ok',)\n"
+    assert idle_database.rows(old) == idle_database.ROWS
 
 
 def test_a_file_from_outside_the_volumes_returns_as_a_saved_copy(old):
