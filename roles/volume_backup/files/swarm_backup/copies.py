@@ -9,11 +9,10 @@ from pathlib import Path
 
 from . import postgres
 from .archives import SECONDS
-from .databases import POSTGRES, Database, Server, databases_in
+from .databases import POSTGRES, Database, databases_in
 from .dialects import dialect_of
 from .dumps import (
     KEPT,
-    discard,
     dumped,
     keep_files,
     load_into,
@@ -25,6 +24,7 @@ from .engine import docker
 from .loader import LOADER, Loader
 from .repository import Repository, Snapshot
 from .system import BackupError
+from .unproven import databases_below
 
 
 @dataclass(frozen=True)
@@ -51,22 +51,27 @@ def fetch_for(repository: Repository, snapshot: Snapshot, folder: Path, volume: 
     server, dialect = database.server, dialect_of(database.server)
     data = server.folder(_mounted_root(database))
     recipe = dialect.recipe(database, data)
-    discard()
-    repository.fetch(snapshot, folder)
-    saved = folder / snapshot.dump.lstrip("/")
-    manifest = read_manifest(saved)
-    if dialect_of(manifest.server) is not dialect:
-        raise BackupError(f"production runs {manifest.server.program}, and not {server.program}.")
-    if bool(manifest.accounts) != bool(recipe.accounts):
-        raise BackupError("only one of the two stacks knows root's password. Give it to both.")
-    if server.program != POSTGRES:
-        manifest = replace(manifest, accounts=recipe.accounts)
-    shutil.rmtree(saved / KEPT)
-    keep_files(database, recipe, data, saved)
-    root = _empty_volume(folder / "loaded", server, data)
-    seconds, logins = repository.config["hook_timeout"], dialect.logins(database, recipe)
-    load_into(Loader(server, root, seconds, trial=False, logins=logins), manifest, saved)
-    return root
+
+    def load(saved: Path, root: Path) -> None:
+        manifest = read_manifest(saved)
+        if dialect_of(manifest.server) is not dialect:
+            raise BackupError(
+                f"production runs {manifest.server.program}, and not {server.program}."
+            )
+        if bool(manifest.accounts) != bool(recipe.accounts):
+            raise BackupError("only one of the two stacks knows root's password. Give it to both.")
+        if server.program != POSTGRES:
+            manifest = replace(manifest, accounts=recipe.accounts)
+        shutil.rmtree(saved / KEPT)
+        keep_files(database, recipe, data, saved)
+        # The files of an older server have production's passwords.
+        for place, kind in databases_below(root).items():
+            if kind in ("PostgreSQL", "MySQL", "MongoDB") and place.is_dir():
+                shutil.rmtree(place)
+        seconds, logins = repository.config["hook_timeout"], dialect.logins(database, recipe)
+        load_into(Loader(server, root, seconds, trial=False, logins=logins), manifest, saved, data)
+
+    return restore(repository, snapshot, folder, load_dump=load)
 
 
 def upgrade(volume: str, present: Path, folder: Path, new: NewVersion) -> Path:
@@ -81,9 +86,9 @@ def upgrade(volume: str, present: Path, folder: Path, new: NewVersion) -> Path:
     variables = {**old.environment, "PGDATA": new.data}
     server = replace(old, images=[new.image], target=new.target, data=new.data)
     server = replace(server, environment=variables)
-    loader = Loader(server, _empty_volume(folder / "root", server, data), SECONDS, trial=False)
+    loader = Loader(server, folder / "root", SECONDS, trial=False)
     with dumped(database, present, SECONDS) as dump:
-        load_into(loader, dump.manifest, dump.folder)
+        load_into(loader, dump.manifest, dump.folder, data)
         options = dump.manifest.options
     login = postgres.recipe(database, data).login
     with loader.serving(options):
@@ -102,13 +107,3 @@ def _mounted_root(database: Database) -> Path:
     mounts = docker("GET", f"/containers/{database.container}/json")["Mounts"]
     by_target = {os.path.normpath(mount["Destination"]): mount["Source"] for mount in mounts}
     return Path(by_target[database.server.target])
-
-
-def _empty_volume(root: Path, server: Server, like: Path) -> Path:
-    """Create the folders down to a server's data directory, for the owner of the one `like`."""
-    status, inner = like.stat(), server.folder(root).relative_to(root)
-    for folder in reversed([inner, *inner.parents]):
-        (root / folder).mkdir()
-        os.chown(root / folder, status.st_uid, status.st_gid)
-        (root / folder).chmod(status.st_mode if folder == inner else 0o755)
-    return root

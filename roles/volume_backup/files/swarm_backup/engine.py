@@ -26,8 +26,10 @@ class Connection(http.client.HTTPConnection):
         self.sock.connect(str(SOCKET))
 
 
-def docker(method: str, path: str, body: Json | None = None, seconds: float = 120) -> Any:
-    """The engine's response: parsed JSON, the last bytes of a stream, or None for 404."""
+def docker(
+    method: str, path: str, body: Json | None = None, seconds: float = 120, kept: int = 300
+) -> Any:
+    """The engine's response: parsed JSON, the last `kept` bytes of a stream, or None for 404."""
     connection = Connection("localhost", timeout=seconds)
     try:
         payload = json.dumps(body) if body else None
@@ -41,7 +43,7 @@ def docker(method: str, path: str, body: Json | None = None, seconds: float = 12
             return json.load(response)
         tail = b""
         while piece := response.read(65536):
-            tail = (tail + piece)[-300:]
+            tail = (tail + piece)[-kept:]
         return tail
     except (OSError, http.client.HTTPException) as error:
         raise BackupError(f"Docker does not respond to {path}: {error}") from error

@@ -15,7 +15,7 @@ from .dumps import dumped, prove, running_database
 from .repository import Repository, Snapshot
 from .snapshot import Snapshots
 from .system import BackupError
-from .unproven import Unproven, fingerprint
+from .unproven import Unproven, fingerprint, is_shut_down
 from .volumes import Volume
 
 COPIES = 3  # attempts to copy PostgreSQL's files between two checkpoints
@@ -56,6 +56,7 @@ def save(
     if database:
         data = database.server.folder(root)
         copied = {place: kind for place, kind in copied.items() if not place.is_relative_to(data)}
+        copied = {place: kind for place, kind in copied.items() if not is_shut_down(place, kind)}
     try:
         with _reported(volume.name, copied, doubts) as tags:
             if database:
