@@ -3,6 +3,7 @@
 import json
 import re
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -157,6 +158,20 @@ def test_a_dump_has_the_rows_of_its_time(stack):
             "pgcluster", "dump", text=request
         )
     assert "no database" in stack.member.rejection("dump", database="never_main", time="now")
+
+
+def test_a_download_gives_way_to_a_migration(stack):
+    stack.provide("busy")
+    stack.query("CREATE TABLE dishes AS SELECT generate_series(1, 100000) AS n", "busy")
+    # Nobody reads the rows for a while, so pg_dump keeps its locks.
+    script = """DUMP_REPEATS=0 pgcluster dump 2>/tmp/errors | {
+      head -c 9999 >/dev/null; touch /tmp/dumping; sleep 8; cat >/dev/null; }; cat /tmp/errors"""
+    request = json.dumps({"database": "busy_main", "time": "now"})
+    with ThreadPoolExecutor() as pool:
+        download = pool.submit(stack.member.output, "sh", "-c", script, text=request)
+        until(lambda: stack.member.run("test", "-e", "/tmp/dumping").returncode == 0)
+        stack.query("SET lock_timeout = '3s'; ALTER TABLE dishes ADD note text", "busy")
+        assert download.result().endswith("The dump gave way to a session that it blocked.")
 
 
 def test_the_drill_fails_while_a_database_cannot_be_restored(stack):

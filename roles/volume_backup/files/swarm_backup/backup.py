@@ -11,7 +11,7 @@ from dataclasses import asdict
 from pathlib import Path
 from urllib.parse import quote
 
-from . import order, outside_volumes
+from . import order, outside_volumes, whereabouts
 from .engine import docker
 from .hooks import finish, hooked, stack_settings
 from .left_out import left_out
@@ -123,6 +123,7 @@ class Run:
         self.saved: set[str] = set()
         self.contents: dict[str, dict[Path, str]] = {}
         self.doubts: list[Unproven] = []
+        self.site = whereabouts.find(self.config["repository"])
 
     def _volumes(self) -> list[Volume]:
         containers = docker("GET", "/containers/json?all=true")
@@ -208,6 +209,8 @@ class Run:
         self.saved.add(place.path)
         tags = f"{TAG},stack={volume.stack},volume={quote(volume.name)},node={self.node}"
         tags = ",".join([f"{tags},used={used}{lineage_tags(volume, place)}", *more_tags])
+        if self.site is whereabouts.Site.OWN and not volume.shared:
+            tags += f",{whereabouts.TAG}={self.site.value}"
         command = ["backup", "--quiet", "--host", host, "--tag", tags, place.path]
         repositories = [
             one for one in repository_folders(self.config) if is_within(one, place.path)

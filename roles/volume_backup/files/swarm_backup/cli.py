@@ -3,6 +3,8 @@
 usage: swarm-backup backup | drill | prune   a job; `systemctl start swarm-backup@JOB` runs it too
        swarm-backup due                      starts the backup job, if this hour needs one
        swarm-backup stack STACK              backs up the volumes of one stack
+       swarm-backup hold STACK [SERVICE...]  postpones these services' dumps for a stack's job, and
+                                             prints the one that runs. No SERVICE lifts the hold
        swarm-backup restic ARGUMENT...       restic, with the repository and its password
        swarm-backup finish                   runs `after` commands that a killed backup left
        swarm-backup snapshots                the snapshots of all clusters, as JSON
@@ -32,7 +34,7 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import NoReturn
 
-from . import archives, copies
+from . import archives, copies, live_dump, whereabouts
 from .dumps import restore
 from .engine import docker
 from .jobs import (
@@ -77,7 +79,11 @@ def described(repository: Repository) -> Json:
     listing, cluster = repository.listing(), repository.member.cluster
     return {
         "snapshots": [
-            {**asdict(replace(one, tags={})), "tagged": "cluster" in one.tags}
+            {
+                **asdict(replace(one, tags={})),
+                "tagged": "cluster" in one.tags,
+                "site": one.tags.get(whereabouts.TAG, ""),
+            }
             for one in listing.snapshots
         ],
         "cluster": cluster,
@@ -113,6 +119,8 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
     elif command == "left-out":
         patterns = {**config, **json.loads(arguments[0])} if arguments else config
         print(json.dumps([asdict(one) for one in left_out(patterns)]))
+    elif command == "hold":
+        print(live_dump.hold(arguments[0], arguments[1:]))
     elif command == "remember":
         remember(docker("GET", "/containers/json?all=true"))
     elif command == "fetch":
@@ -131,6 +139,7 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
         since = load(STATE / "backup.status").get("configured", int(time.time()))
         record("backup", configured=since)
         record_pace(config)
+        whereabouts.find(config["repository"])
     return []
 
 
@@ -146,8 +155,9 @@ def without_repository(command: str, volume: str, root: str, folder: str, *more:
 
 
 def main(command: str = "", *arguments: str) -> int:
-    others = ("finish", "restic", "snapshots", "left-out", "remember", "fetch", "install")
-    if command not in (*JOBS, *others, *WITHOUT_REPOSITORY, "claim", "take-over", "due", "stack"):
+    others = ["finish", "restic", "snapshots", "left-out", "remember", "fetch", "install"]
+    others += ["claim", "take-over", "due", "stack", "hold"]
+    if command not in (*JOBS, *others, *WITHOUT_REPOSITORY):
         print(__doc__, file=sys.stderr)
         return 2
     for number in (signal.SIGTERM, signal.SIGHUP):

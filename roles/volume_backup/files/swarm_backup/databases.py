@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from .engine import SERVICE, docker, output_of
+from .engine import SERVICE, STACK, docker, output_of
 from .system import Json
 from .volumes import is_within, normal, plain_name
 
@@ -50,6 +50,8 @@ class Database:
     running: bool
     environment: Mapping[str, str] = field(repr=False)
     command: str = field(default="", repr=False)
+    stack: str = ""
+    networks: Sequence[str] = ()
 
     def setting(self, *names: str) -> str:
         """Return the first of these variables that is set, itself or as NAME_FILE."""
@@ -130,7 +132,9 @@ def recognize(container: Json, image: Json, volume: str) -> Database | None:
         data,
         {name: value for name, value in variables.items() if SHAPING.fullmatch(name)},
     )
-    return Database(server, container["Id"], container["State"]["Running"], variables, command)
+    is_running, stack = container["State"]["Running"], config["Labels"].get(STACK, "")
+    networks = sorted((container.get("NetworkSettings") or {}).get("Networks") or ())
+    return Database(server, container["Id"], is_running, variables, command, stack, networks)
 
 
 def databases_in(volume: str) -> list[Database]:

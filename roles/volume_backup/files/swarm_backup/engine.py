@@ -7,7 +7,7 @@ import json
 import re
 import socket
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import urlencode
 
@@ -15,6 +15,14 @@ from .system import ROOT, BackupError, Json
 
 SOCKET = ROOT / "var/run/docker.sock"
 STACK, SERVICE = "com.docker.stack.namespace", "com.docker.swarm.service.name"
+
+
+class ExitError(BackupError):
+    """A command in a container has failed. `code` is None if the engine has no exit code."""
+
+    def __init__(self, text: str, code: int | None) -> None:
+        super().__init__(f"{text} (exit code {code})")
+        self.code = code
 
 
 class Connection(http.client.HTTPConnection):
@@ -69,13 +77,21 @@ def archive(container: str, path: str) -> http.client.HTTPResponse | None:
 
 
 def stream(
-    container: str, command: Sequence[str], variables: Mapping[str, str], seconds: float
+    container: str,
+    command: Sequence[str],
+    variables: Mapping[str, str],
+    seconds: float,
+    note: Callable[[str], None] = lambda _execution: None,
 ) -> Iterator[bytes]:
-    """Yield a command's output. Raises BackupError if it fails, or is silent for `seconds`."""
+    """Yield a command's output. Raises BackupError if it fails, or is silent for `seconds`.
+
+    `note` gets the engine's ID of the command before it starts.
+    """
     environment = [f"{name}={value}" for name, value in variables.items()]
     body = {"Cmd": command, "Env": environment, "AttachStdout": True, "AttachStderr": True}
     if not (made := docker("POST", f"/containers/{container}/exec", body)):
         raise BackupError("its container has just exited.")
+    note(str(made["Id"]))
     connection, errors, path = Connection("localhost", timeout=seconds), b"", f"/exec/{made['Id']}"
     try:
         connection.request("POST", f"{path}/start", "{}", {"Content-Type": "application/json"})
@@ -100,7 +116,7 @@ def stream(
         # MariaDB's client prints the failed statement, with its data, before the error.
         lines = errors.decode(errors="replace").strip().splitlines()
         named = [line for line in lines if re.match(r"(\S+\s)?(error|ERROR|Failed)", line)] or lines
-        raise BackupError(f"{' '.join(named[-2:])[:400]} (exit code {state.get('ExitCode')})")
+        raise ExitError(" ".join(named[-2:])[:400], state.get("ExitCode"))
 
 
 def output_of(

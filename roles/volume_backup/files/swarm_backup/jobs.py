@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from . import pace
+from . import live_dump, pace
 from .backup import back_up_stack, backup
 from .drill import DRILL_VOLUME, drill
 from .dumps import discard
@@ -107,6 +107,7 @@ def clean_up(repository: Repository) -> list[str]:
     with alone(wait=False) as idle:
         if not idle:
             return []
+        live_dump.end_abandoned()
         killed = [job for job in JOBS if load(STATE / f"{job}.status").get("running")]
         try:
             finish(repository.config)

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from . import entries, loadable
+from . import entries, giving_way, loadable
 from .databases import Database, Recipe, Server, without_rows
 from .engine import output_of
 from .system import BackupError
@@ -18,6 +18,28 @@ CLIENT = ("psql", "-XAtqw", "-v", "ON_ERROR_STOP=1", "-v", "VERBOSITY=terse", "-
 # The image's entrypoint first runs a temporary server that listens on no address.
 READY = (*CLIENT, "-c", "SELECT (current_setting('listen_addresses') <> '')::int")
 LAST_LINE = b"-- PostgreSQL database cluster dump complete"
+DUMP_NAME = {"PGAPPNAME": "swarm-backup"}
+GAVE_WAY, UNWATCHED = 75, 76  # exit codes; an unwatched dump is complete
+# This runs a dump beside a session that ends it. Both run in the container, so neither a busy node
+# nor a killed backup delays that. A session in template1 would make CREATE DATABASE fail.
+_WATCH = f"""
+"$@" & dump=$!
+watch() {{
+  while kill -0 $dump && printf '%s;\\n' "$0"; do sleep {giving_way.POLL_SECONDS}; done |
+    PGOPTIONS='-c search_path=pg_catalog -c log_statement=none -c log_min_duration_statement=-1' \\
+    psql -XAtqw -v ON_ERROR_STOP=1 -d "$1"
+}}
+{{ watch postgres || watch template1 || echo unwatched; }} 2>/dev/null | {{
+  read -r word; cat >/dev/null
+  case $word in [tf]) exit {GAVE_WAY};; unwatched) exit {UNWATCHED};; esac
+}}
+outcome=$?
+wait $dump
+code=$?
+case $code,$outcome in 0,{GAVE_WAY}) exit 0;; 0,* | *,{GAVE_WAY}) exit $outcome;; esac
+exit $code
+"""
+GIVING_WAY = ("sh", "-c", _WATCH, giving_way.END_IF_BLOCKING)
 # The first superuser, whom all grants of roles name, and the settings that a schema can need.
 FACTS = """
 SELECT line FROM (

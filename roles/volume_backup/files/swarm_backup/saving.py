@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import quote
 
-from . import postgres, single_files, sqlite
+from . import live_dump, postgres, single_files, sqlite
 from .capacity import CapacityError
 from .databases import POSTGRES, Database, NoDumpError
 from .dumps import dumped, prove, running_database
@@ -118,7 +118,9 @@ def _save_database(
         except (BackupError, OSError) as error:
             more = _save_files(snapshots, database)
             raise BackupError(f"{str(error).rstrip('.')}.{more}") from error
-    return f", with a dump of {service}" + (", which loads" if loaded else "")
+    repeats = live_dump.repeats(service)
+    tries = f" after {repeats + 1} tries" if repeats else ""
+    return f", with a dump of {service}{tries}" + (", which loads" if loaded else "")
 
 
 def _save_files(snapshots: Snapshots, database: Database) -> str:

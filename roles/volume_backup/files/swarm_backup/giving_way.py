@@ -1,0 +1,1 @@
+../../../../stacks/postgres/image/pgcluster/giving_way.py
