@@ -11,6 +11,14 @@
 
 - name: Before | Run one step
   block:
+    - name: Before | Wait for a running dump of MySQL, whose locks would stall the job and the site
+      monsterstack.swarm._dump_hold:
+        stack: "{{ stack_plan.work.stack }}"
+        services: "{{ item.value }}"
+      loop: "{{ __stack_step.dumps | default({}) | dict2items }}"
+      loop_control: {label: "{{ item.key }}"}
+      delegate_to: "{{ item.key }}"
+
     - name: Before | Run {{ __stack_step.services | join(', ') }}
       monsterstack.swarm._release_step:
         number: "{{ __stack_step.number }}"
@@ -23,3 +31,9 @@
   rescue:
     - name: Before | Fail the release
       ansible.builtin.include_tasks: failed_step.yml
+  always:
+    - name: Before | Let the dumps start again
+      monsterstack.swarm._dump_hold:
+        stack: "{{ stack_plan.work.stack }}"
+      loop: "{{ __stack_step.dumps | default({}) | list }}"
+      delegate_to: "{{ item }}"

@@ -240,6 +240,28 @@ def test_an_edit_runs_its_job_in_the_call_that_deploys(tmp_path: Path, verdict: 
     assert (release["verdict"], set(release["services"])) == (verdict, {"db", "migrate"})
 
 
+@pytest.mark.parametrize("failing", ["", "the job", "the wait"])
+@pytest.mark.extended
+def test_a_job_runs_between_the_hold_of_a_dump_and_its_end(tmp_path: Path, failing: str) -> None:
+    job = {"verdict": "failed" if failing else "converged", "report": LOG, "services": {}}
+    held = {"failed": failing == "the wait", "msg": "it still runs"}
+    answers: Answers = {
+        WAIT: [({}, job)],
+        f"{OURS}._dump_hold": [({"services": ["shop_db"]}, held), ({"services": None}, {})],
+    }
+    plan = {
+        "steps": [JOB],
+        "plan": {"web": {"action": "changed", "reasons": ["image"], "changes": []}},
+    }
+    dumped = [{"host": "m1", "service": "shop_db", "stack": "shop", "networks": []}]
+    done = released(tmp_path, answers, plan=plan, stack_dumped=dumped)
+    assert done.code == (2 if failing else 0), done.output
+    between = [] if failing == "the wait" else [DEPLOY, WAIT]
+    after = [] if failing else [DEPLOY]
+    assert done.order("_dump_hold", DEPLOY, WAIT) == ["_dump_hold", *between, "_dump_hold", *after]
+    assert [call["args"].get("services") for call in done.of("_dump_hold")] == [["shop_db"], None]
+
+
 @pytest.mark.extended
 def test_kept_data_is_copied_after_the_stop_and_before_the_job(tmp_path: Path) -> None:
     parts = [Part("t1", "m1", "c1", "", "/data"), Part("t2", "localhost", "c2", "", "/data")]

@@ -1,0 +1,67 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _dump_hold
+short_description: "[PRIVATE] Wait for a node's running dump, and postpone the next one"
+description:
+  - Runs before a release's job, and again without O(services) after it.
+  - A hold that nobody lifts ends after 15 minutes.
+extends_documentation_fragment:
+  - monsterstack.swarm.private
+options:
+  stack:
+    description: The stack whose job runs.
+    type: str
+    required: true
+  services:
+    description: The full names of the database services. An empty list lifts the stack's hold.
+    type: list
+    elements: str
+    default: []
+"""
+
+EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.backup import node_program
+from ..module_utils.engine import progress
+from ..module_utils.engine.waiting import attempts
+
+SECONDS = 3600
+GIVE_UP = "To end that backup, run on the node: systemctl stop swarm-backup@backup"
+
+
+def wait(stack: str, services: list[str]) -> None:
+    """Hold the services' dumps back, and return once none runs. Raises BackupError."""
+    dumped = ""
+    for _is_last in attempts(SECONDS, 2):
+        earlier, dumped = dumped, node_program.program("hold", stack, *services).strip()
+        if not dumped:
+            return
+        if dumped != earlier:
+            progress.event(f"the job waits for the running dump of {dumped}. {GIVE_UP}")
+            progress.status(f"waiting for the dump of {dumped}")
+    raise node_program.BackupError(f"the dump of {dumped} still runs after an hour. {GIVE_UP}")
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "stack": {"type": "str", "required": True},
+            "services": {"type": "list", "elements": "str", "default": []},
+        }
+    )
+    try:
+        wait(module.params["stack"], module.params["services"])
+    except node_program.BackupError as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=False)
+
+
+if __name__ == "__main__":
+    main()
