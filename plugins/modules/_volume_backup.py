@@ -77,7 +77,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.backup import node_program
+from ..module_utils.backup import node_loss, node_program
 from ..module_utils.backup.node_program import BackupError
 from ..module_utils.engine import commands, progress
 from ..module_utils.engine.private_files import private
@@ -152,6 +152,10 @@ def back_up_stack(stack: str, dry: bool) -> dict[str, Any]:
     return {"changed": True}
 
 
+def loss() -> str:
+    return node_loss.cost(node_program.site(), node_program.status("backup").get("hours", 0))
+
+
 def prove(dry: bool) -> dict[str, Any]:
     """Run a backup and a drill, unless the last of each has succeeded."""
     jobs = ("backup", "drill")
@@ -159,11 +163,11 @@ def prove(dry: bool) -> dict[str, Any]:
         one.get("succeeded") and not one.get("errors") for one in map(node_program.status, jobs)
     ):
         report = ["the last backup and the last drill have succeeded"]
-        return {"changed": False, "report": [*report, node_program.loss()]}
+        return {"changed": False, "report": [*report, loss()]}
     if dry:
         return {"changed": True, "report": ["a backup and a drill would run"]}
     report = [line for job in jobs for line in run_job(job, dry)]
-    return {"changed": True, "report": [*report, node_program.loss()]}
+    return {"changed": True, "report": [*report, loss()]}
 
 
 def preflight(patterns: dict[str, list[str]], dry: bool) -> list[dict[str, str]] | None:

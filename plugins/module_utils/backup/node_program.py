@@ -51,12 +51,12 @@ def status(job: str) -> dict[str, Any]:
         return {}
 
 
-def loss() -> str:
-    """Return a sentence about what the loss of this node would cost."""
-    if not (hours := status("backup").get("hours")):
-        return "its loss would cost the writes since its last scheduled backup"
-    span = "hour" if hours == 1 else f"{hours} hours"
-    return f"it backs up every {span}, so its loss would cost the writes of the last {span}"
+def site() -> str:
+    """Return where the node last found its repository: a Site of whereabouts.py."""
+    try:
+        return (STATE / "site").read_text("utf-8")
+    except OSError:
+        return "unknown"
 
 
 def access() -> dict[str, str]:
@@ -73,6 +73,14 @@ def unproven() -> list[dict[str, Any]]:
         return list(json.loads((STATE / "unproven.json").read_text("utf-8")))
     except (OSError, ValueError):
         return []
+
+
+def dumps() -> dict[str, Any]:
+    """Return each dumped service's Report of live_dump.py."""
+    try:
+        return dict(json.loads((STATE / "dumps.json").read_text("utf-8")))
+    except (OSError, ValueError):
+        return {}
 
 
 def running_timers() -> list[str]:
@@ -123,4 +131,6 @@ def look() -> dict[str, Any] | None:
         "timers": running_timers(),
         "left_out": left_out(),
         "unproven": unproven(),
+        "dumps": dumps(),
+        "site": site(),
     }

@@ -15,6 +15,7 @@ from ..model.text import table_lines
 from ..model.times import shown_time
 from ..model.units import duration_text
 from ..stackfile import mounts
+from . import node_loss
 from .restores import is_path, plain_name
 from .snapshot_choice import cluster_name
 
@@ -48,6 +49,25 @@ def _unproven(host: str, doubt: Api) -> Finding:
     )
 
 
+def _blocking_dumps(host: str, backups: Api) -> list[Finding]:
+    """Warn of the dumps since the last backup's start that could not give way."""
+    remedy = (
+        "A frequent TRUNCATE, ALTER TABLE or REFRESH MATERIALIZED VIEW does that. Run such jobs "
+        "at another time than the backup, or change volume_backup_schedule."
+    )
+    findings = []
+    for service, dump in backups.get("dumps", {}).items():
+        if dump["time"] < backups["jobs"]["backup"].get("started", 0):
+            continue
+        if dump["was_forced"]:
+            problem = f"the dump of {service} ran to its end after {dump['repeats']} tries"
+            findings.append(warning(host, f"{problem}, so queries may have waited for it", remedy))
+        elif dump["was_unwatched"]:
+            problem = f"no session could watch the dump of {service}, so it could not give way"
+            findings.append(warning(host, problem, "Leave three of max_connections free for it."))
+    return findings
+
+
 def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
     """Check each host's backups by its own clock, from the results of host_info."""
     findings: list[Finding] = []
@@ -66,6 +86,7 @@ def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
                 error(name, f"the last {job} failed: {failure}", remedy) for failure in failures
             ]
         findings += [_unproven(name, doubt) for doubt in info["backups"].get("unproven", ())]
+        findings += _blocking_dumps(name, info["backups"])
         backup = jobs["backup"]
         good = backup.get("succeeded")
         age = now - (good or backup.get("configured", now))
@@ -97,9 +118,9 @@ def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
 def check_unprotected(
     hosts: Mapping[str, Api], services: Sequence[Api], is_declined: bool = False
 ) -> list[Finding]:
-    """Report the applications' data in a cluster without any scheduled backups."""
+    """Report data that a node's loss would take, because no backup is outside that node."""
     if any(info.get("backups") for info in hosts.values()):
-        return []  # the nodes then report what their backups leave out
+        return _check_sites(hosts, is_declined)  # the nodes report what their backups leave out
     tools = [one.name for one in STACKS if one.purpose >= Purpose.OBSERVATION]
     names = {
         mount.name
@@ -118,6 +139,23 @@ def check_unprotected(
         "ansible-playbook playbooks/add_backups.yml -e repository=REPOSITORY"
     )
     return [error("cluster", problem, remedy, LEFT_OUT)]
+
+
+def _check_sites(hosts: Mapping[str, Api], is_declined: bool) -> list[Finding]:
+    findings = []
+    sites = {name: (info.get("backups") or {}).get("site") for name, info in hosts.items()}
+    for site, problem in node_loss.DOUBTS.items():
+        if not (names := ", ".join(name for name in sites if sites[name] == site)):
+            continue
+        remedy = f"{node_loss.MOVE} To accept the risk, set {DECLINED}: true in the inventory."
+        if is_declined:
+            findings.append(Finding(Level.NOTICE, names, problem, "", LEFT_OUT))
+        elif site == node_loss.OWN:
+            findings.append(error(names, problem, remedy, LEFT_OUT))
+        else:
+            remedy = f"Run site.yml. If this stays: {remedy}" if site == "unknown" else remedy
+            findings.append(warning(names, problem, remedy, LEFT_OUT))
+    return findings
 
 
 def ages(repository: Api, now: float) -> list[dict[str, str]]:
@@ -156,6 +194,8 @@ def ages(repository: Api, now: float) -> list[dict[str, str]]:
         elif age > repository["max_age"]:
             shown, level = f"{duration_text(age)} ago", "bad"
             problem = f"the last backup of {name} is {duration_text(age)} old: doctor.yml says why"
+        elif max(same, key=lambda one: one["time"]).get("site") == node_loss.OWN:
+            shown, level, problem = f"{duration_text(age)} ago, on the same server", "warn", ""
         else:
             shown, level, problem = f"{duration_text(age)} ago", "good", ""
         rows.append({"volume": name, "age": shown, "level": level, "problem": problem})

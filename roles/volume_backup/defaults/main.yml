@@ -11,7 +11,7 @@ volume_backup_ca: ""
 # For SFTP: a private key without a passphrase, and the server's lines of known_hosts. Empty: root's own.
 volume_backup_ssh_key: ""
 volume_backup_known_hosts: ""
-# Without a repository, the doctor fails for the data that has no backup, unless this is true.
+# The doctor fails for data that has no backup outside its server, unless this is true.
 volume_backup_declined: false
 # For a rehearsal: the cluster restores from the repository, has no timers, and writes nothing there.
 volume_backup_read_only: false
