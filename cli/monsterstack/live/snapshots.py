@@ -1,5 +1,6 @@
 """`volume files` and `volume download`: read parts of the backups through a manager."""
 
+import itertools
 import json
 import posixpath
 import shlex
@@ -31,6 +32,7 @@ from .cluster import Api, Cluster
 from .ssh import Session
 from .terminal import note, printable, show
 
+GAVE_WAY = "The dump gave way to a session that it blocked."  # from pgcluster/export.py
 OLD_IMAGE = (
     "The image of the stack postgres is too old for a download. Update it: "
     f"{PROGRAM} deploy --stack postgres --tag {time.strftime('%Y-%m-%d')}"
@@ -170,13 +172,21 @@ class Backups:
         request = {"database": name, "time": "now" if moment == now else times.shown_time(moment)}
         file = downloads.place(self._cluster.stack, moment, f"{name}.sql")
         note(f"From the stack postgres, as of {times.shown_time(moment)} UTC")
-        downloads.save_file(file, self._pgcluster_dump(request), 0)
+        for repeats in itertools.count():  # the member decides which try is the last
+            try:
+                downloads.save_file(file, self._pgcluster_dump(request, repeats), 0)
+                break
+            except PartError as problem:
+                if not str(problem).endswith(GAVE_WAY):
+                    raise
+                note(f"{GAVE_WAY} It starts again.")
         return file
 
-    def _pgcluster_dump(self, request: Mapping[str, str]) -> Iterator[bytes]:
+    def _pgcluster_dump(self, request: Mapping[str, str], repeats: int) -> Iterator[bytes]:
         session, member = Cluster(self._cluster.inventory, "postgres").container("member")
         streams = dict.fromkeys(("AttachStdin", "AttachStdout", "AttachStderr"), True)
         settings = {"Cmd": ["pgcluster", "dump"], "Tty": False, **streams}
+        settings["Env"] = [f"DUMP_REPEATS={repeats}"]
         session.request("execute", container=member, settings=settings)
         next(session.frames())  # STARTED
         for data in (json.dumps(request).encode(), b""):

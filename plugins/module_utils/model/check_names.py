@@ -99,7 +99,7 @@ CHECKS: dict[str, Check] = {
             "registry-login": "a registry that rejects the inventory's login or does not respond",
             "postgres-status": "PostgreSQL without a member or primary, or with failing backups",
             "database-in-use": "a drop, or a teardown of `postgres`, under a deployed stack",
-            "backup-status": "a scheduled backup that failed or is overdue",
+            "backup-status": "a backup that failed, is overdue or is on the same server",
             "scheduled-jobs": "a scheduled job whose last run failed or was missed",
         },
     ),

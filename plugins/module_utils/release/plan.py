@@ -13,7 +13,7 @@ from ..model.held import Hold
 from ..model.private_site import is_private, runs_private
 from ..stackfile import compose, relay, route_labels, routes
 from ..stackfile.laptop_ports import laptop_ports
-from . import database_move, halt, replaced_tasks
+from . import database_move, dump_waits, halt, replaced_tasks
 from .changes import is_ordinary
 from .comparison import Comparison
 from .config import Purpose, RecordId, ReleaseRequest
@@ -219,11 +219,13 @@ class _Phases:
         self.paced = deploys and comparison.pace is not None
         is_plain = deploys and not (self.obstacles or self.move)
         self.in_place = is_plain and all(map(is_ordinary, comparison.plan.values()))
-        # Kept data is copied between the steps, by tasks on several nodes.
-        self.runs_steps = self.in_place and bool(comparison.steps) and not request.config.kept
+        self.steps = dump_waits.with_dumps(comparison.steps, request.config, comparison)
+        # Tasks on several nodes copy kept data between the steps, and wait for dumps.
+        needs_nodes = request.config.kept or any("dumps" in step for step in self.steps)
+        self.runs_steps = self.in_place and bool(self.steps) and not needs_nodes
 
     def prepare(self, parts: list[str], inspect: Inspect, lint: LintResult | None) -> Prepare:
-        planned = self.comparison.steps if self.deploys else []
+        planned = self.steps if self.deploys else []
         steps = [{**step, "number": number} for number, step in enumerate(planned, 1)]
         data = lint.prepare if lint and self.deploys else {}
         early = before_steps(self.request.config.name, self.obstacles, steps)

@@ -46,7 +46,7 @@ from ...module_utils.preflight.context import (
 )
 from ...module_utils.preflight.edge import check_edge_values
 from ...module_utils.records.source import Source
-from ...module_utils.release import values_only
+from ...module_utils.release import dump_waits, values_only
 from ...module_utils.release.config import KeptData, StackConfig
 from ...module_utils.release.encryption import encrypted
 from ...module_utils.release.inputs import needs_login
@@ -372,6 +372,7 @@ class Context:
             recreate=names_in(values.get("recreate", "")),
             registries=self.registries,
             serial=whole(values.get("serial", 0)),
+            dumped=dump_waits.dumped_services({n: self.hosts.facts(n) for n in self.run.nodes}),
             kept=decode(KeptData, kept) if (kept := values.get("stack_kept")) else None,
             repeats_jobs=flag(values, "stack_repeats_jobs"),
             is_update=pulls and not self.run.services,

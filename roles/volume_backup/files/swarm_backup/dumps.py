@@ -16,10 +16,11 @@ from functools import partial
 from pathlib import Path
 
 from . import mysql
-from .capacity import CapacityError, need_space, reserve, scratch, watched
+from .capacity import need_space, reserve, scratch, watched
 from .databases import Database, Recipe, Server, databases_in
 from .dialects import dialect_of
-from .engine import docker, stream
+from .engine import docker
+from .live_dump import dump_into
 from .loader import Loader, Manifest, remove_loader
 from .repository import DUMP_VOLUME, SPARE_BYTES, Repository, Snapshot
 from .snapshot import COPIES_VOLUME, pattern
@@ -95,18 +96,7 @@ def dumped(database: Database, root: Path, seconds: float) -> Iterator[Dump]:
     recipe = dialect.recipe(database, data)
     discard()
     with scratch(DUMP_VOLUME) as folder:
-        tail = b""
-        with (folder / dialect.FILE).open("wb") as file:
-            try:
-                for piece in stream(database.container, recipe.command, recipe.login, seconds):
-                    need_space(len(piece), folder)  # a full disk would stop the database
-                    file.write(piece)
-                    tail = (tail + piece)[-300:]
-            except CapacityError:
-                raise
-            except BackupError as error:
-                raise BackupError(f"{str(error).rstrip('.')}. {recipe.remedy}".strip()) from error
-            file.write(recipe.appendix.encode())
+        tail = dump_into(folder / dialect.FILE, database, recipe, seconds)
         if dialect.LAST_LINE not in tail:
             raise BackupError("the dump ends before its last line.")
         keep_files(database, recipe, data, folder)
