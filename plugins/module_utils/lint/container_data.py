@@ -23,7 +23,6 @@ from ..volumes.container_data import (
     problem,
     remedy,
 )
-from ..volumes.container_walk import SYSTEM
 from ..volumes.container_writes import STACK
 from . import runner
 
@@ -65,7 +64,8 @@ class Task:
         parents = {posixpath.dirname(path) for path in paths}
         written = self.writes.written
         kept = tuple(one for one in written if not (one.among_sources and one.path in parents))
-        return replace(self, writes=replace(self.writes, written=kept)).without(paths)
+        writes = replace(self.writes, written=kept).excluding(paths)
+        return replace(self, writes=writes, excused=(*self.excused, *paths))
 
 
 @dataclass(frozen=True)
@@ -218,12 +218,7 @@ def paths_by_service(found: Iterable[Loss]) -> dict[tuple[str, str], list[str]]:
     """Return the values for the label DISPOSABLE, by stack and service."""
     paths: dict[tuple[str, str], set[str]] = {}
     for loss in found:
-        written = loss.written
-        # A file's folder will get more of them, unless it belongs to the image or to the system.
-        is_alone = written.database or written.among_sources or SYSTEM.fullmatch(written.folder)
-        # A comma separates the label's paths, and `?` matches any character.
-        pattern = (written.path if is_alone else written.folder).replace(",", "?")
-        paths.setdefault((loss.task.stack, loss.task.service), set()).add(pattern)
+        paths.setdefault((loss.task.stack, loss.task.service), set()).update(loss.written.label)
     return {service: sorted(patterns) for service, patterns in paths.items()}
 
 
@@ -231,11 +226,13 @@ def remedies(found: Sequence[Loss]) -> list[str]:
     """Return the last lines of a rejection: how to lose the data, and how to keep it."""
     paths = paths_by_service(found)
     removed = sorted({loss.task.service for loss in found if loss.task.is_removed})
+    labelled = {loss.task.service for loss in found if loss.task.writes.has_label}
     lines = [
-        f"If {service} can do without it, deploy this under its 'labels': "
-        f"{DISPOSABLE}: {','.join(patterns)}"
+        f"If {service} can do without it, "
+        + ("add this to its label " if service in labelled else "deploy this under its 'labels': ")
+        + f"{DISPOSABLE}: {','.join(patterns)}"
         for (_stack, service), patterns in paths.items()
-        if service not in removed
+        if patterns and service not in removed
     ]
     step = f"put {', '.join(removed)} back into the stack file, and run" if removed else "run"
     rules = ",".join(sorted({loss.finding.rule for loss in found}))

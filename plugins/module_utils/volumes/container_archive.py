@@ -23,7 +23,7 @@ from typing import IO, Any, Optional, cast
 
 from . import container_layers
 from .container_data import Written, is_under
-from .container_walk import THROWAWAY
+from .container_places import SIDE_FILE, THROWAWAY
 from .saved_copies import SavedPath
 
 TAR = ("tar", "--numeric-owner", "--acls", "--xattrs", "--anchored", "--no-wildcards")
@@ -97,24 +97,33 @@ class ContainerFiles:
         for new in (path for finding in written for path in self._paths(finding)):
             old = by_path.setdefault(new.path, new)
             if old is not new and not new.is_loose:
-                files, size = old.files + new.files, old.size + new.size
-                is_database = old.is_database or new.is_database
-                by_path[new.path] = replace(old, files=files, size=size, is_database=is_database)
+                by_path[new.path] = old.joined(new)
         return list(by_path.values())
 
     def _paths(self, finding: Written) -> Iterator[SavedPath]:
         """Yield a finding's folder, or its files if a volume there would hide the image's code."""
-        is_database = bool(finding.database)
+        whole = SavedPath(
+            finding.folder,
+            finding.files,
+            finding.size,
+            is_database=bool(finding.database),
+            is_temporary=finding.is_temporary,
+            code_folder=finding.code_folder,
+        )
         if not (finding.among_sources and self.has_code(finding.folder)):
-            yield SavedPath(finding.folder, finding.files, finding.size, is_database)
+            yield whole
         elif finding.path != finding.folder:
-            yield SavedPath(finding.path, finding.files, finding.size, is_database, is_loose=True)
+            yield replace(whole, path=finding.path, is_loose=True)
         elif layers := container_layers.layers_of(self._inspected):
+            members = set(finding.members)
             with os.scandir(layers.upper + finding.folder) as entries:
                 for entry in sorted(entries, key=lambda entry: entry.name):
                     status = entry.stat(follow_symlinks=False)
+                    path = posixpath.join(finding.folder, entry.name)
                     is_file = entry.is_file(follow_symlinks=False) and status.st_size
-                    is_new = status.st_mtime >= self._created
-                    if is_file and is_new and not THROWAWAY.fullmatch(entry.name):
-                        path = posixpath.join(finding.folder, entry.name)
-                        yield SavedPath(path, 1, status.st_size, is_loose=True)
+                    is_throwaway = THROWAWAY.fullmatch(entry.name) or SIDE_FILE.fullmatch(
+                        entry.name
+                    )
+                    is_new = status.st_mtime >= self._created and not is_throwaway
+                    if is_file and (is_new or path in members):
+                        yield replace(whole, path=path, files=1, size=status.st_size, is_loose=True)

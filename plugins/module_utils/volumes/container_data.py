@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import posixpath
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
@@ -22,7 +23,11 @@ class Written:
 
     `path` is a file if the data is one file. `folder` is where a volume would keep it, and
     `among_sources` is whether that volume would hide files of the image. A folder that the scan
-    did not reach has no `files`. With `is_guess`, it is a database that may well be a cache.
+    did not reach has no `files`. With `is_guess`, it is a database that may well be a cache,
+    and with `is_temporary` one in a temporary folder.
+
+    `patterns` match the files. A label at or above `code_folder` does not cover a database.
+    `members` are the files of a folder among the sources, which only the node's own scans keep.
     """
 
     path: str
@@ -32,6 +37,23 @@ class Written:
     database: str = ""
     among_sources: bool = False
     is_guess: bool = False
+    is_temporary: bool = False
+    patterns: Sequence[str] = ()
+    code_folder: str = "/"
+    members: Sequence[str] = ()
+
+    @property
+    def label(self) -> Sequence[str]:
+        """The values of DISPOSABLE for this data. A folder with code is never one."""
+        is_wide = self.path == "/" or (self.among_sources and self.path == self.folder)
+        return self.patterns or (() if is_wide else (as_pattern(self.path),))
+
+    def is_covered_by(self, labelled: Sequence[str]) -> bool:
+        """Return whether these values of DISPOSABLE allow the loss of the data."""
+        if self.database:
+            labelled = narrower_than(self.code_folder, labelled)
+        has_all = self.label and all(is_under(pattern, labelled) for pattern in self.label)
+        return bool(has_all) or is_under(self.path, labelled)
 
     @property
     def rule(self) -> str:
@@ -43,7 +65,8 @@ class TaskWrites:
     """One container's data. `service` has its stack's prefix, and `slot` is 0 in global mode.
 
     Unless it is `complete`, the scan reached a limit, and the numbers are lower bounds. With a
-    `failure`, the container may have further data anywhere.
+    `failure`, the container may have further data anywhere. With `has_label`, the service has
+    disposable paths already.
     """
 
     stack: str
@@ -55,6 +78,7 @@ class TaskWrites:
     written: tuple[Written, ...] = ()
     complete: bool = True
     failure: str = ""
+    has_label: bool = False
 
     @property
     def short_service(self) -> str:
@@ -65,11 +89,19 @@ class TaskWrites:
         """Whether the container may have data that `written` does not name."""
         return bool(self.failure) or not (self.complete or self.written)
 
-    def without(self, patterns: Sequence[str]) -> TaskWrites:
-        """Return the task without the data at or below these paths or patterns."""
-        if is_under("/", patterns):
-            return replace(self, written=(), complete=True, failure="")
+    def without(self, labelled: Sequence[str]) -> TaskWrites:
+        """Return the task without the data that these values of DISPOSABLE cover."""
+        kept = tuple(entry for entry in self.written if not entry.is_covered_by(labelled))
+        return replace(self._with(kept, labelled), has_label=self.has_label or bool(labelled))
+
+    def excluding(self, patterns: Sequence[str]) -> TaskWrites:
+        """Return the task without anything at or below these paths or patterns."""
         kept = tuple(entry for entry in self.written if not is_under(entry.path, patterns))
+        return self._with(kept, patterns)
+
+    def _with(self, kept: tuple[Written, ...], patterns: Sequence[str]) -> TaskWrites:
+        if is_under("/", patterns):
+            return replace(self, written=kept, complete=True, failure="")
         # `written` has each folder that the scan did not finish.
         is_settled = bool(self.written) and not kept
         return replace(self, written=kept, complete=self.complete or is_settled)
@@ -87,11 +119,30 @@ def disposable_paths(labels: Mapping[str, str]) -> list[str]:
 
 
 def is_under(path: str, patterns: Iterable[str]) -> bool:
-    """Return whether a path is one of these paths or patterns, or lies below one."""
-    return any(
-        f"{path}/".startswith(f"{one.rstrip('/')}/") or fnmatchcase(f"{path}/", f"{one}/*")
-        for one in patterns
-    )
+    """Return whether a path is one of these paths or patterns, or lies below one.
+
+    As in a shell, no wildcard matches a slash.
+    """
+    parts = path.split("/")
+    for pattern in patterns:
+        wanted = pattern.rstrip("/").split("/")
+        if len(parts) >= len(wanted) and all(map(_matches, parts, wanted)):
+            return True
+    return False
+
+
+def _matches(name: str, pattern: str) -> bool:
+    return name == pattern or fnmatchcase(name, pattern)
+
+
+def narrower_than(folder: str, patterns: Iterable[str]) -> list[str]:
+    """Return the paths and patterns that do not take this whole folder."""
+    return [pattern for pattern in patterns if not is_under(folder, [pattern])]
+
+
+def as_pattern(path: str) -> str:
+    """Replace with `?` what the label, YAML, Compose or a template would not take as it is."""
+    return re.sub(r"[^\w./@+=~%-]", "?", path)
 
 
 def describe(found: Written, complete: bool = True) -> str:
@@ -132,7 +183,9 @@ def remedy(task: TaskWrites, found: Written, as_playbook: bool = False) -> str:
     """Return how to declare the data disposable, and how to keep it."""
     command = keep_command(task.stack, task.short_service, as_playbook)
     keep = f"run: {command}" if task.stack else "copy it into a volume."
+    if not found.label:
+        return f"To keep it, {keep}"
     return (
-        f"If it may be lost, add {found.path} to the label {DISPOSABLE} under the service's "
-        f"'labels'. To keep it, {keep}"
+        f"If it may be lost, add {','.join(found.label)} to the label {DISPOSABLE} under the "
+        f"service's 'labels'. To keep it, {keep}"
     )

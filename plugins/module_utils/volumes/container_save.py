@@ -113,7 +113,7 @@ def save(engine: Engine, container: Api, task: TaskWrites, paths: Sequence[Saved
     shutil.rmtree(scratch, ignore_errors=True)
     try:
         _fetch_all(engine, container, task, paths, scratch / saved_copies.FILES)
-        (scratch / saved_copies.MANIFEST).write_text(copy.to_text(), "utf-8")
+        replace(copy, slot=task.slot, size=folders.size_of(str(scratch))).write(scratch)
         command("sync", "-f", str(scratch))
         if data.exists():
             shutil.rmtree(earlier, ignore_errors=True)

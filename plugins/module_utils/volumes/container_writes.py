@@ -25,8 +25,9 @@ from .container_data import (
     Written,
     disposable_paths,
 )
+from .container_findings import Findings
 from .container_layers import START_SECONDS, Layers, seconds_of
-from .container_walk import GRACE_SECONDS, Walk, findings, unread_folders
+from .container_walk import GRACE_SECONDS, Walk
 
 STACK, SERVICE = "com.docker.stack.namespace", "com.docker.swarm.service.name"
 TASK, TASK_NAME = "com.docker.swarm.task.id", "com.docker.swarm.task.name"
@@ -189,14 +190,15 @@ class Scanner:
             walk = Walk(layers, top, container, now + (end - now) / (len(trees) - number))
             try:
                 walk.run()
+                findings, own = Findings(walk), list[Written]()
                 # Most containers write only in their first seconds, and need no further requests.
                 if walk.databases or any(
-                    max(one.seconds) > GRACE_SECONDS for one in walk.tallies.values()
+                    max(one.values())[0] > GRACE_SECONDS for one in walk.files.values()
                 ):
                     given = [walk.started + start_seconds] * 2
                     certain, probable = given if start_seconds else start_ended(walk.started)
-                    found += findings(walk, certain, probable, is_cache)
-                found += unread_folders(walk, found)
+                    own = findings.after(certain, probable, is_cache)
+                found += findings.with_unread(own)
             except (OSError, RecursionError) as error:  # such as folders nested a thousandfold
                 failure = f"the scan failed ({error})"
             complete = complete and not walk.unread
@@ -238,13 +240,17 @@ def _shortened(found: Sequence[Written]) -> list[Written]:
         if more := [one for one in rest if one.rule == rule]:
             folder = posixpath.commonpath([one.folder for one in more])
             files, size = sum(one.files for one in more), sum(one.size for one in more)
-            kept.append(Written(folder, folder, files, size, more[0].database, True))
+            patterns = sorted({pattern for one in more for pattern in one.label})
+            patterns = patterns if all(one.label for one in more) else []
+            summary = Written(folder, folder, files, size, more[0].database, True)
+            kept.append(replace(summary, patterns=patterns, code_folder=folder))
     return kept
 
 
 def _printable(found: Written) -> Written:
     """Replace what a terminal or JSON cannot take with `?`, which the label reads as a pattern."""
-    path, folder = (
-        "".join(c if c.isprintable() else "?" for c in text) for text in (found.path, found.folder)
+    path, folder, code_folder = (
+        "".join(c if c.isprintable() else "?" for c in text)
+        for text in (found.path, found.folder, found.code_folder)
     )
-    return replace(found, path=path, folder=folder)
+    return replace(found, path=path, folder=folder, code_folder=code_folder, members=())

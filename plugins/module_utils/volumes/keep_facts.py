@@ -18,7 +18,7 @@ from ..stackfile.mounts import is_within
 from . import container_copy, container_layers, data_folders, folders, keep_merge
 from .container_archive import ContainerFiles
 from .container_data import TaskWrites, Written
-from .container_walk import SYSTEM
+from .container_places import SYSTEM
 from .container_writes import SERVICE, TASK, Scanner
 from .keep_model import NEW_FOLDERS, Node, RejectedError, Source
 from .restored_copies import copies_in

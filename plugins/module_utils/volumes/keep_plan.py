@@ -14,7 +14,7 @@ from ..dialect.mounts import volume_key
 from ..model.units import size_text
 from ..release.halt import COMMAND
 from ..stackfile.mounts import SYSTEM, Mount, is_within
-from .container_data import DISPOSABLE, is_under
+from .container_data import DISPOSABLE, is_under, narrower_than
 from .folders import SPARE_BYTES
 from .keep_conflicts import VOLUME
 from .keep_model import (
@@ -75,6 +75,11 @@ def _rebased(path: str, old: str, new: str) -> str:
     return posixpath.normpath(posixpath.join(new, posixpath.relpath(path, old)))
 
 
+def _is_disposable(item: SavedPath, labelled: Sequence[str]) -> bool:
+    covering = narrower_than(item.code_folder, labelled) if item.is_database else labelled
+    return is_under(item.path, covering)
+
+
 def _unkept(source: Source, facts: Facts) -> Source:
     """Return a source without its disposable data, and without what a volume has got from it."""
     service = facts.services[source.service]
@@ -84,7 +89,7 @@ def _unkept(source: Source, facts: Facts) -> Source:
         mark.is_final and name in service.mounted and mark.time > source.created
         for name, mark in marks
     )
-    items = [item for item in source.items if not is_under(item.path, service.disposable)]
+    items = [item for item in source.items if not _is_disposable(item, service.disposable)]
     if source.ended:
         items = [
             item

@@ -4,6 +4,7 @@
 
 The volume has the label LABEL and no stack's label. Its folder FILES mirrors the container's root,
 so /app/media is in files/app/media. The copy counts once the volume has the file MANIFEST.
+The backup program of version 2.0 fails on any further key in that file, so DETAILS has the rest.
 
 The backup program runs this file too, so it imports only the standard library.
 """
@@ -12,30 +13,49 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Any
 
 LABEL = "monsterstack.swarm.saved"  # its value is the stack's name
-MANIFEST, FILES = "saved.json", "files"
+MANIFEST, DETAILS, FILES = "saved.json", "details.json", "files"
+_KEYS = ("stack", "service", "task", "container", "created", "time")
+_PATH_KEYS = ("path", "files", "size", "is_database", "is_loose")
 
 
 @dataclass(frozen=True)
 class SavedPath:
-    """A whole folder, or with `is_loose` a file among the image's code, with its journals."""
+    """A whole folder, or with `is_loose` a file among the image's code, with its journals.
+
+    The further fields are those of the findings in it.
+    """
 
     path: str
     files: int
     size: int
     is_database: bool = False
     is_loose: bool = False
+    is_temporary: bool = False
+    code_folder: str = "/"
+
+    def joined(self, other: SavedPath) -> SavedPath:
+        """Return the folder with the data of two findings in it."""
+        return replace(
+            self,
+            files=self.files + other.files,
+            size=self.size + other.size,
+            is_database=self.is_database or other.is_database,
+            is_temporary=self.is_temporary and other.is_temporary,
+            code_folder=max(self.code_folder, other.code_folder, key=len),
+        )
 
 
 @dataclass(frozen=True)
 class SavedCopy:
     """`service` is the short name. `created` is the container's time, and `time` the copy's.
 
-    Both are in seconds since 1970. The task may have written more after the copy.
+    Both are in seconds since 1970. The task may have written more after the copy. `size` is the
+    measured number of bytes, or 0.
     """
 
     stack: str
@@ -45,13 +65,26 @@ class SavedCopy:
     created: float
     time: float
     paths: tuple[SavedPath, ...]
+    slot: int = 0
+    size: int = 0
 
     @property
     def volume(self) -> str:
         return volume_name(self.stack, self.service, self.task)
 
-    def to_text(self) -> str:
-        return json.dumps(asdict(self))
+    @property
+    def is_temporary(self) -> bool:
+        """Whether the copy has only databases from temporary folders."""
+        return bool(self.paths) and all(entry.is_temporary for entry in self.paths)
+
+    def write(self, folder: Path) -> None:
+        """Describe the copy in its folder, which makes it count."""
+        details = asdict(self)
+        manifest = {key: details[key] for key in _KEYS}
+        manifest["paths"] = [{key: one[key] for key in _PATH_KEYS} for one in details["paths"]]
+        for name, content in ((DETAILS, details), (MANIFEST, manifest)):
+            (unfinished := folder / f"{name}.part").write_text(json.dumps(content), "utf-8")
+            unfinished.replace(folder / name)
 
 
 def volume_name(stack: str, service: str, task: str) -> str:
@@ -65,7 +98,8 @@ def read(volume: Mapping[str, Any]) -> SavedCopy | None:
     manifest = Path(volume["Mountpoint"], MANIFEST)
     if LABEL not in (volume.get("Labels") or {}) or not manifest.is_file():
         return None
-    fields = json.loads(manifest.read_text("utf-8"))
+    details = manifest.with_name(DETAILS)
+    fields = json.loads((details if details.is_file() else manifest).read_text("utf-8"))
     paths = tuple(SavedPath(**entry) for entry in fields.pop("paths"))
     return SavedCopy(**fields, paths=paths)
 

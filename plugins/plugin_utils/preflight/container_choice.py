@@ -62,7 +62,7 @@ def _mark_as_disposable(
     services = compose.parse(compared.compose).services
     marked = {name: paths for (_stack, name), paths in checks.paths_by_service(losses).items()}
     # A service that the release removes has no place for a label, and needs none.
-    labelled = [name for name in marked if name in services]
+    labelled = [name for name in marked if name in services and marked[name]]
     for name in labelled:
         earlier = disposable_paths(services[name].labels_inside)
         text = disposable_label.with_label(text, name, [*earlier, *marked[name]])

@@ -201,17 +201,16 @@ def test_copied_files_among_the_sources_excuse_their_folder_and_nothing_below_it
     assert run.released(comparison(), known=known, stack_copied_paths=copied) == ["/app/media"]
 
 
-@pytest.mark.parametrize(
-    ("written", "label"),
-    [
-        (Written("/app/thumbs/a.png", "/app/thumbs", 1, 9), "/app/thumbs"),
-        (Written("/app/a,b.csv", "/app", 1, 9, among_sources=True), "/app/a?b.csv"),
-        (Written("/root/notes", "/root", 1, 9), "/root/notes"),
-    ],
-)
-def test_the_advised_label_covers_a_files_own_folder(run, written, label):
-    data = run.data(facts([written]))
-    assert checks.paths_by_service(data.blocking(data.tasks)) == {("shop", "web"): [label]}
+def test_no_label_is_advised_for_an_unread_folder_with_code(run):
+    data = run.data(facts([Written("/app", "/app", 0, 0, among_sources=True)]))
+    assert DISPOSABLE not in "".join(data.protect(data.tasks)["lines"])
+    assert DISPOSABLE not in data.diagnose()[0].remedy
+
+
+def test_the_advice_extends_a_label_that_the_service_has(run):
+    data = run.data()
+    tasks = data.replaced_by("shop", comparison({"labels": {DISPOSABLE: "/app/media"}}), run)
+    assert data.protect(tasks)["lines"][-3].endswith(f"add this to its label {DISPOSABLE}: /app/db")
 
 
 def test_a_removed_service_must_return_before_its_data_is_kept(run):

@@ -162,10 +162,11 @@ def test_a_dry_run_names_the_copy_and_makes_none(engine):
         (Selection(services=["worker"]), set()),
         (Selection(tasks={"t2": []}), set()),
         (Selection(tasks={"t1": ["/app/media"]}), {"app/db", "app/db-wal"}),
-        (Selection(disposable={"shop_web": ["/app"]}), set()),
+        (Selection(disposable={"shop_web": ["/app"]}), {"app/db", "app/db-wal"}),
+        (Selection(disposable={"shop_web": ["/app", "/app/db"]}), set()),
         (Selection(passed={"shop": ["container-data"]}), {"app/db", "app/db-wal"}),
     ],
-    ids=["stack", "service", "task", "a release's label", "a service's label", "an ignored rule"],
+    ids=["stack", "service", "task", "a release's label", "wide label", "label", "ignored rule"],
 )
 def test_only_the_selected_data_is_saved(engine, selection, saved):
     assert len(save_all(engine, selection, dry=False)) == bool(saved)

@@ -198,12 +198,11 @@ def test_temporary_files_caches_logs_and_bytecode_get_no_finding(web, path):
     assert web.found() == {}
 
 
-def test_a_database_is_ignored_in_a_cache_and_only_data_in_a_temporary_folder(web):
-    web.write("/root/.cache/pip/http.db", LATER, SQLITE)
+def test_celerys_schedule_is_ignored_and_a_database_in_a_temporary_folder_is_a_guess(web):
     web.write("/app/celerybeat-schedule", LATER, SQLITE)
     web.write("/tmp/test.db", LATER, SQLITE)
     assert web.found() == {"/tmp/test.db": 1}
-    assert web.scan().written[0].is_guess
+    assert (web.scan().written[0].is_guess, web.scan().written[0].is_temporary) == (True, True)
 
 
 @pytest.mark.parametrize(

@@ -145,6 +145,13 @@ def test_a_disposable_path_gets_no_volume():
     assert not plan([RUNNING], [Service("web", disposable=["/app/m*"])]).releases
 
 
+def test_a_label_on_the_codes_folder_leaves_a_database_to_keep():
+    database = SavedPath("/app/state", 1, 4096, is_database=True, code_folder="/app")
+    source = replace(RUNNING, items=[database, MEDIA])
+    made = plan([source], [Service("web", disposable=["/app"])])
+    assert [addition.folder for addition in made.added] == ["/app/state"]
+
+
 def test_a_file_among_the_sources_releases_nothing_until_it_has_a_new_path():
     made = plan([BOTH])
     assert (made.merges, made.added, made.releases) == ([], [], False)

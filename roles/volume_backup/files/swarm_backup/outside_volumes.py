@@ -76,9 +76,11 @@ def back_up(
 def _included(task: TaskWrites, exclude: Sequence[str]) -> TaskWrites:
     """Return a task without what volume_backup_exclude names: SERVICE, or SERVICE:PATH."""
     if matches(task.service, exclude) or matches(backup_name(task.stack), exclude):
-        return task.without(["/"])
+        return task.excluding(["/"])
     prefix = f"{task.service}:"
-    return task.without([name.removeprefix(prefix) for name in exclude if name.startswith(prefix)])
+    return task.excluding(
+        [name.removeprefix(prefix) for name in exclude if name.startswith(prefix)]
+    )
 
 
 def _scanned(lines: list[str], errors: list[str]) -> list[TaskWrites]:
@@ -157,7 +159,7 @@ def _save(task: TaskWrites, root: Path) -> None:
             shutil.rmtree(folder, ignore_errors=True)
             if not attempts_left:
                 raise
-    (folder / saved_copies.MANIFEST).write_text(copy.to_text(), "utf-8")
+    copy.write(folder)
 
 
 def _fetch(files: ContainerFiles, copy: SavedCopy, root: Path) -> None:

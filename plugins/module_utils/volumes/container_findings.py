@@ -1,0 +1,134 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Turn what a walk has noted into findings. The backup program runs this file too."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from . import container_patterns, database_headers
+from .container_data import Written
+from .container_layers import START_SECONDS
+from .container_walk import Files, Walk
+
+# So many files among the image's are named one by one.
+MOST_NAMED = 8
+ASSETS = (".css", ".js")
+
+
+class Findings:
+    """The data of a finished walk."""
+
+    def __init__(self, walk: Walk) -> None:
+        self._walk, self._places = walk, walk.places
+        self._files = dict(walk.files)  # without those of the databases' folders, in the end
+
+    def after(self, certain: float, probable: float, is_cache: bool) -> list[Written]:
+        """Return the data from after the start, which ended at these times."""
+        found = list(self._databases(certain, is_cache))
+        end = probable - self._walk.started + 1
+        groups: dict[str, Files] = {}
+        for folder, own in self._files.items():
+            if max(own.values())[0] > end:
+                groups.setdefault(self._places.folder_for(folder), {})[folder] = own
+        for folder, files in groups.items():
+            found += self._other_data(folder, _later(files, max(end, _asset_build(files))))
+        return found
+
+    def with_unread(self, known: Sequence[Written]) -> list[Written]:
+        """Return the findings, with the folders that the walk did not finish."""
+        folders = {self._places.folder_for(folder) for folder in self._walk.unread}
+        # No pattern of the files that were read stands for the others.
+        found = [replace(one, patterns=()) if one.path in folders else one for one in known]
+        folders -= {one.path for one in known}
+        return found + [self._written(folder, folder, 0, 0) for folder in sorted(folders)]
+
+    def _databases(self, certain: float, is_cache: bool) -> Iterator[Written]:
+        walk = self._walk
+        whole = [path for path, one in walk.databases.items() if one.format.up]
+        for path, (one, changed, size) in sorted(walk.databases.items()):
+            if any(path.startswith(f"{other}/") for other in whole):
+                continue
+            folder, count, inside = posixpath.dirname(path), 1, Files()
+            if one.up:
+                names = [name for name in self._files if f"{name}/".startswith(f"{path}/")]
+                folder, inside = path, {name: self._files.pop(name) for name in names}
+                count, size = _totals(inside) if inside else (count, size)
+            is_used = changed > certain or _later(inside, certain - walk.started)
+            if not is_used or (is_cache and one.kind.startswith(database_headers.SNAPSHOT)):
+                continue
+            found = self._written(path, walk.top or folder, count, size)
+            if one.up and found.among_sources:
+                found = replace(found, patterns=self._patterns(inside, folder))
+            # Only a guess says that somebody needs a database in a temporary folder, or the
+            # snapshot that Redis writes into its image's volume by default.
+            is_temporary = folder in walk.temporary
+            if is_temporary or (walk.top and one.kind == database_headers.SNAPSHOT):
+                yield replace(found, is_guess=True, is_temporary=is_temporary)
+            else:
+                yield replace(
+                    found, database=one.kind, code_folder=self._places.code_folder(folder)
+                )
+
+    def _other_data(self, folder: str, files: Files) -> list[Written]:
+        """Return one finding for the files at or below a folder, or one for each of a few."""
+        if not files:
+            return []
+        summary, own = self._written(folder, folder, *_totals(files)), folder.rstrip("/")
+        if list(files) == [own] and summary.files <= (MOST_NAMED if summary.among_sources else 1):
+            return [
+                replace(
+                    self._written(f"{own}/{name}", folder, 1, size),
+                    patterns=self._patterns({own: {name: (second, size)}}, folder),
+                )
+                for name, (second, size) in files[own].items()
+            ]
+        members = _paths(files) if summary.among_sources else ()
+        return [replace(summary, patterns=self._patterns(files, folder), members=members)]
+
+    def _patterns(self, files: Files, folder: str) -> tuple[str, ...]:
+        return container_patterns.of_files(files, folder, self._places.is_shared)
+
+    def _written(self, path: str, folder: str, files: int, size: int) -> Written:
+        own = {posixpath.basename(path)} if path != folder else set()
+        among_sources = bool(self._places.sources_in(folder) - own)
+        return Written(path, folder, files, size, among_sources=among_sources)
+
+
+def _later(files: Files, end: float) -> Files:
+    """Return the files from after a start that ended at this second."""
+    later = Files()
+    for folder, own in files.items():
+        if min(own.values())[0] > end:
+            later[folder] = own
+        elif some := {name: file for name, file in own.items() if file[0] > end}:
+            later[folder] = some
+    return later
+
+
+def _totals(files: Files) -> tuple[int, int]:
+    """Return the number of files, and of their bytes."""
+    size = sum(size for own in files.values() for _second, size in own.values())
+    return sum(map(len, files.values())), size
+
+
+def _paths(files: Files) -> tuple[str, ...]:
+    return tuple(f"{folder}/{name}" for folder, own in files.items() for name in own)
+
+
+def _asset_build(files: Files) -> int:
+    """Return the last second of a folder's first run of writes if it built scripts and styles.
+
+    This recognises `collectstatic` and its like where no process shows when the start ended.
+    """
+    seconds = sorted({second for own in files.values() for second, _size in own.values()})
+    gaps = (one for one, following in zip(seconds, seconds[1:]) if following - one > 2)
+    if (last := next(gaps, seconds[-1])) > START_SECONDS:
+        return 0
+    with_assets = sum(
+        any(second <= last and name.endswith(ASSETS) for name, (second, _size) in own.items())
+        for own in files.values()
+    )
+    return last if with_assets > 1 else 0
