@@ -79,6 +79,8 @@ def saved_line(outcome: Outcome, node: str, dry: bool, node_leaves: bool) -> str
     )
     if dry:
         return line
+    if outcome.expired:
+        line += f" Older copies of temporary databases were removed: {', '.join(outcome.expired)}."
     if not outcome.stack:
         return f"{line} It is in {outcome.folder} there."
     command = keep_command(outcome.stack, outcome.service)

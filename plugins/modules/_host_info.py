@@ -51,7 +51,9 @@ options:
     elements: str
     default: []
   scan_ended:
-    description: Also find the databases that a crash or a reboot has left in ended tasks.
+    description:
+      - Also find the databases that a crash or a reboot has left in ended tasks, and list the
+        saved copies.
     type: bool
     default: false
   envelope_key:
@@ -79,7 +81,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.backup import node_program
 from ..module_utils.engine import commands, envelope, host, host_parsers
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.waiting import wait_until
 from ..module_utils.hosts import (
     auto_updates,
@@ -97,6 +99,7 @@ from ..module_utils.hosts.system import free_bytes, read
 from ..module_utils.model.ports import FIREWALL_TABLE
 from ..module_utils.preflight.engine_facts import read_engine, wait_for_membership
 from ..module_utils.protections import node as protections
+from ..module_utils.volumes import saved_inventory
 from ..module_utils.volumes.container_writes import ScanError, Scanner
 
 # By package manager: cloud-init ships the templates of all families, and uses one.
@@ -252,6 +255,17 @@ def container_writes(params: dict[str, Any]) -> dict[str, Any]:
     return {"container_writes": list(map(asdict, found))} if found else {}
 
 
+def saved_copies(params: dict[str, Any]) -> dict[str, Any]:
+    """Return the fact of that name, or nothing. Other facts report an engine that is down."""
+    if not params["scan_ended"]:
+        return {}
+    try:
+        volumes = Engine(params["docker_host"], timeout=10).get("/volumes")["Volumes"] or ()
+    except EngineError:
+        return {}
+    return {saved_inventory.FACT: list(map(asdict, saved_inventory.stored_in(volumes)))}
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -338,6 +352,7 @@ def main() -> None:
         if (text := read(template))
         else {},
         **scan.result(),
+        **saved_copies(module.params),
         # The action adds the controller's clock before and after the call, which bounds the skew.
         time_epoch=time.time(),
         **engine,

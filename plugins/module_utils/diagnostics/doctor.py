@@ -19,7 +19,15 @@ from ..jobs import report as scheduled_jobs
 from ..model.check_names import named, skipped
 from ..model.findings import Finding, Level
 from ..release import encryption
-from . import drift, failed_releases, from_preflight, missing_stacks, private_sites, support
+from . import (
+    doctor_copies,
+    drift,
+    failed_releases,
+    from_preflight,
+    missing_stacks,
+    private_sites,
+    support,
+)
 from .doctor_case import Case, Explained
 from .doctor_credentials import check_certificates, check_edge, check_logins
 from .doctor_discovery import check_discovery
@@ -77,6 +85,7 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
         *named("backup-status", backups.check_nodes(facts)),
         *named("backup-status", backups.check_unprotected(facts, specs, case.declines_backups)),
         *named("container-data", case.container_data),
+        *doctor_copies.findings(facts),
         *named("scheduled-jobs", scheduled_jobs.findings_of(case.status.get("jobs") or [])),
         *named("scheduled-jobs", scheduled_jobs.check_timers(facts)),
         *named("image-support", support.check_images(case.status.get("services") or [], case.now)),

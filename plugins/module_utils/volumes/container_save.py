@@ -17,7 +17,7 @@ from ..backup.node_program import BackupError
 from ..engine.client import Engine, EngineError, epoch
 from ..model.api import Api
 from ..stackfile.mounts import is_within
-from . import container_copy, container_layers, folders, keep_facts, saved_copies
+from . import container_copy, container_layers, folders, keep_facts, saved_copies, saved_inventory
 from .container_data import DATA_RULE, TaskWrites, describe
 from .container_writes import SCAN_SECONDS, Scanner
 from .data_folders import JOURNALS, command, need_space
@@ -59,6 +59,7 @@ class Outcome:
     """`content` describes a task's data. `volume` has its copy, and `failure` says what it lacks.
 
     `folder` is the copy's path on the node. With `is_guess`, all the data may be a cache.
+    `expired` are the earlier copies that were removed.
     """
 
     stack: str
@@ -69,6 +70,7 @@ class Outcome:
     volume: str = ""
     folder: str = ""
     failure: str = ""
+    expired: Sequence[str] = ()
 
 
 def save_all(engine: Engine, selection: Selection, dry: bool) -> list[Outcome]:
@@ -90,7 +92,8 @@ def save_all(engine: Engine, selection: Selection, dry: bool) -> list[Outcome]:
                 name = saved_copies.volume_name(task.stack, task.short_service, task.task)
                 paths = [] if dry else keep_facts.items_of(engine, container, task.written)
                 folder = "" if dry else str(save(engine, container, task, paths))
-                outcome = replace(outcome, volume=name, folder=folder)
+                expired = [] if dry else _expire(engine, name)
+                outcome = replace(outcome, volume=name, folder=folder, expired=expired)
         except (BackupError, EngineError, OSError, tarfile.TarError) as error:
             outcome = replace(outcome, failure=str(error))
         if outcome.volume or outcome.failure:
@@ -126,6 +129,18 @@ def save(engine: Engine, container: Api, task: TaskWrites, paths: Sequence[Saved
         if folders.is_empty(str(data)):
             engine.delete(f"/volumes/{copy.volume}")
     return saved_copies.files_of(volume)
+
+
+def _expire(engine: Engine, newest: str) -> list[str]:
+    """Remove the copies that a new one makes surplus, and return them. The next one tries again."""
+    removed = []
+    with contextlib.suppress(EngineError):
+        copies = saved_inventory.stored_in(engine.get("/volumes")["Volumes"] or ())
+        for volume in saved_inventory.expired(copies, newest):
+            with contextlib.suppress(EngineError):  # such as a container that mounts it
+                engine.delete(f"/volumes/{volume}")
+                removed.append(volume)
+    return removed
 
 
 def _disk_usage(container: Api, path: str) -> int:

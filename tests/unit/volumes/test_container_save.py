@@ -74,7 +74,13 @@ class Engine:
         root = saved_copies.files_of(self.volume)
         return {str(f.relative_to(root)): f.read_text() for f in root.rglob("*") if f.is_file()}
 
+    def volumes(self):
+        folders = sorted(self.folder.glob("*/_data"))
+        return [{**self.volume, "Name": one.parent.name, "Mountpoint": str(one)} for one in folders]
+
     def get(self, path, **_query):
+        if path == "/volumes":
+            return {"Volumes": self.volumes()}
         return self.responses.get(path)
 
     find = get
@@ -84,7 +90,7 @@ class Engine:
             return self.calls.append(path.rpartition("/")[2])
         (self.folder / body["Name"] / "_data").mkdir(parents=True, exist_ok=True)
         self.labels = body["Labels"]
-        return self.volume
+        return {**self.volume, "Mountpoint": f"{self.folder}/{body['Name']}/_data"}
 
     def delete(self, path):
         shutil.rmtree(self.folder / path.rpartition("/")[2])
