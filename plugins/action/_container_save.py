@@ -81,7 +81,7 @@ def saved_line(outcome: Outcome, node: str, dry: bool, node_leaves: bool) -> str
         return line
     if outcome.expired:
         line += f" Older copies of temporary databases were removed: {', '.join(outcome.expired)}."
-    if not outcome.stack:
+    if not outcome.stack or (outcome.is_leftover and not node_leaves):
         return f"{line} It is in {outcome.folder} there."
     command = keep_command(outcome.stack, outcome.service)
     if node_leaves:

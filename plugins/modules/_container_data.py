@@ -41,7 +41,7 @@ options:
   mode:
     description:
       - V(count) only returns the number of C(tasks) that have data, or were not scanned.
-      - V(reject) fails for data, except for a database that may be a cache. That one is saved.
+      - V(reject) fails for data, but saves a leftover, and a database that may be a cache.
       - V(save) never fails. V(remove) fails only for a task that was not scanned.
       - V(delete) only warns, because the user has asked to delete data.
       - The tasks of a node that O(node_changes) drain are always saved.

@@ -69,6 +69,7 @@ def node():
 
 def test_uploads_a_live_database_and_saved_copies_are_backed_up_and_drilled(node):
     node.write("app/media/1.txt", "one")
+    node.write("root/.ssh/known_hosts", "key")
     saved = node.volume("shop_web.saved.old", Labels={"monsterstack.swarm.saved": "shop"})
     (saved / "files").mkdir()
     (saved / "files/2.txt").write_text("two")
@@ -79,6 +80,7 @@ def test_uploads_a_live_database_and_saved_copies_are_backed_up_and_drilled(node
         assert "shop.container-data: backed up" in node.run("backup")
     copies = node.restored()
     assert (copies["task"] / "app/media/1.txt").read_text() == "one"
+    assert (copies["task"] / "root/.ssh/known_hosts").read_text() == "key"
     assert (copies["old"] / "2.txt").read_text() == "two"
     assert not (copies["task"] / "app/db-wal").exists()
     with closing(sqlite3.connect(copies["task"] / "app/db")) as database:

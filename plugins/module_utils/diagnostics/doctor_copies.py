@@ -37,4 +37,6 @@ def _notice(stack: str, service: str, node: str, copies: list[Stored]) -> Findin
     remedy = f"To bring the data back, run: {keep_command(stack, service)}" if stack else ""
     if all(copy.can_expire for copy in copies):
         remedy = "They have only temporary databases, and later copies replace them."
+    elif all(copy.can_expire or copy.is_leftover for copy in copies):
+        remedy = "They have what a console or the like left, and stay until you remove the volumes."
     return Finding(Level.NOTICE, f"service {stack}{'_' * bool(stack)}{service}", problem, remedy)

@@ -11,7 +11,7 @@ from typing import Any
 
 from ..model.api import Api
 from ..model.check_names import VARIABLE
-from ..model.findings import Finding, Level, error
+from ..model.findings import Finding, Level, error, notice
 from ..volumes.container_data import (
     DATA_RULE,
     DATABASE_RULE,
@@ -30,6 +30,7 @@ from . import runner
 FACT, FAILURE_FACT, RUNNING_FACT = "container_writes", "scan_failure", "running_tasks"
 RULES = (DATABASE_RULE, DATA_RULE)
 LOST_NOW = "which this command would delete with the task"
+SAVED_LATER = "of which the next deploy saves a copy"
 UNREACHED = "the node is unreachable, or is not in the inventory"
 MOST_NAMED = 6
 
@@ -179,7 +180,7 @@ def losses(task: Task, wishes: Api, skip: Collection[str], fate: str = LOST_NOW)
         given = error(f"service {task.writes.service}", text, advice, written.rule)
         for finding in _judged(given, wishes, skip):
             # The application has lost the data of an ended task already, so that stops nothing.
-            is_certain = task.writes.running and not written.is_guess
+            is_certain = task.writes.running and not (written.is_guess or written.is_leftover)
             result.append(Loss(task, written, finding if is_certain else as_warning(finding)))
     return result
 
@@ -199,6 +200,14 @@ def unfinished(
         given = error(f"service {task.writes.service}", text, advice, DATA_RULE)
         findings += _judged(given, wishes or {}, skip)
     return findings
+
+
+def for_doctor(loss: Loss) -> Finding:
+    """Return a loss's finding, which for a leftover asks nothing of the user."""
+    if not loss.written.is_leftover:
+        return loss.finding
+    text = problem(loss.task.writes, loss.written, f" on {loss.task.node}", SAVED_LATER)
+    return notice(loss.finding.where, text)
 
 
 def as_warning(finding: Finding) -> Finding:

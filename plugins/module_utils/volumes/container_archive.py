@@ -13,6 +13,7 @@ import os
 import posixpath
 import re
 import shutil
+import stat
 import subprocess
 import tarfile
 import tempfile
@@ -98,7 +99,26 @@ class ContainerFiles:
             old = by_path.setdefault(new.path, new)
             if old is not new and not new.is_loose:
                 by_path[new.path] = old.joined(new)
-        return list(by_path.values())
+        folders = [one.path for one in by_path.values() if not (one.is_loose or one.is_leftover)]
+        return [
+            one for one in by_path.values() if not (one.is_leftover and is_under(one.path, folders))
+        ]
+
+    def fetch_leftovers(self, written: Sequence[Written], root: Path) -> None:
+        """Copy the leftovers below `root`, which is still empty. Databases need `fetch`.
+
+        The engine's archive of a folder such as /usr/bin would have the image's files too.
+        """
+        leftovers = [finding for finding in written if finding.is_leftover]
+        trees = container_layers.trees_of(self._inspected) if leftovers else []
+        for finding in leftovers:
+            for path in finding.members or [finding.path]:
+                if not (source := container_layers.locate(trees, path)):
+                    raise OSError("the container's files cannot be read")
+                with contextlib.suppress(FileNotFoundError):  # the task has deleted it since
+                    _make_folders(trees, posixpath.dirname(path), root)
+                    if finding.members:
+                        _copy_file(*source, Path(f"{root}{path}"))
 
     def _paths(self, finding: Written) -> Iterator[SavedPath]:
         """Yield a finding's folder, or its files if a volume there would hide the image's code."""
@@ -106,11 +126,14 @@ class ContainerFiles:
             finding.folder,
             finding.files,
             finding.size,
-            is_database=bool(finding.database),
+            is_database=bool(finding.database) or (finding.is_leftover and finding.is_guess),
             is_temporary=finding.is_temporary,
+            is_leftover=finding.is_leftover,
             code_folder=finding.code_folder,
         )
-        if not (finding.among_sources and self.has_code(finding.folder)):
+        if finding.is_leftover:
+            yield replace(whole, path=finding.path, is_loose=finding.path != finding.folder)
+        elif not (finding.among_sources and self.has_code(finding.folder)):
             yield whole
         elif finding.path != finding.folder:
             yield replace(whole, path=finding.path, is_loose=True)
@@ -127,3 +150,26 @@ class ContainerFiles:
                     is_new = status.st_mtime >= self._created and not is_throwaway
                     if is_file and (is_new or path in members):
                         yield replace(whole, path=path, files=1, size=status.st_size, is_loose=True)
+
+
+def _make_folders(trees: container_layers.Trees, folder: str, root: Path) -> None:
+    """Make a container's folder and those around it below `root`, with their owners."""
+    if not (target := Path(f"{root}{folder}")).is_dir():
+        _make_folders(trees, posixpath.dirname(folder), root)
+        target.mkdir()
+        if source := container_layers.locate(trees, folder):
+            with contextlib.suppress(FileNotFoundError):  # the layer lacks a volume's parents
+                _take_owner(os.lstat("".join(source)), target)
+
+
+def _copy_file(folder: str, path: str, target: Path) -> None:
+    with container_layers.open_file(folder, path) as source, target.open("wb") as copy:
+        status = os.fstat(source.fileno())
+        shutil.copyfileobj(source, copy)
+    _take_owner(status, target)
+    os.utime(target, (status.st_atime, status.st_mtime))
+
+
+def _take_owner(status: os.stat_result, target: Path) -> None:
+    os.chown(target, status.st_uid, status.st_gid)
+    target.chmod(stat.S_IMODE(status.st_mode))

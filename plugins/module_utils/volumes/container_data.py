@@ -24,10 +24,12 @@ class Written:
     `path` is a file if the data is one file. `folder` is where a volume would keep it, and
     `among_sources` is whether that volume would hide files of the image. A folder that the scan
     did not reach has no `files`. With `is_guess`, it is a database that may well be a cache,
-    and with `is_temporary` one in a temporary folder.
+    and with `is_temporary` one in a temporary folder. With `is_leftover`, a console or the like has
+    probably left the data, which then gets a saved copy and no volume.
 
     `patterns` match the files. A label at or above `code_folder` does not cover a database.
-    `members` are the files of a folder among the sources, which only the node's own scans keep.
+    `members` are the files of a leftover or of a folder among the sources. Only the node's own
+    scans keep them.
     """
 
     path: str
@@ -38,6 +40,7 @@ class Written:
     among_sources: bool = False
     is_guess: bool = False
     is_temporary: bool = False
+    is_leftover: bool = False
     patterns: Sequence[str] = ()
     code_folder: str = "/"
     members: Sequence[str] = ()

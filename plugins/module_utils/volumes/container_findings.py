@@ -5,12 +5,13 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
 from . import container_patterns, database_headers
 from .container_data import Written
 from .container_layers import START_SECONDS
+from .container_leftovers import Leftovers
 from .container_walk import Files, Walk
 
 # So many files among the image's are named one by one.
@@ -19,10 +20,11 @@ ASSETS = (".css", ".js")
 
 
 class Findings:
-    """The data of a finished walk."""
+    """The data of a finished walk. `is_held` tells whether the service has a database open."""
 
-    def __init__(self, walk: Walk) -> None:
+    def __init__(self, walk: Walk, leftovers: Leftovers, is_held: Callable[[str], bool]) -> None:
         self._walk, self._places = walk, walk.places
+        self._leftovers, self._is_held = leftovers, is_held
         self._files = dict(walk.files)  # without those of the databases' folders, in the end
 
     def after(self, certain: float, probable: float, is_cache: bool) -> list[Written]:
@@ -33,9 +35,37 @@ class Findings:
         for folder, own in self._files.items():
             if max(own.values())[0] > end:
                 groups.setdefault(self._places.folder_for(folder), {})[folder] = own
+        left: dict[str, Files] = {}
         for folder, files in groups.items():
-            found += self._other_data(folder, _later(files, max(end, _asset_build(files))))
-        return found
+            files = _later(files, max(end, _asset_build(files)))
+            found += self._other_data(folder, self._without_leftovers(files, left))
+        return found + [self._leftover(root, files) for root, files in left.items()]
+
+    def _without_leftovers(self, files: Files, left: dict[str, Files]) -> Files:
+        """Return the other files, and add the leftovers to `left`, by their roots."""
+        others = Files()
+        for folder, own in files.items():
+            if root := self._leftovers.root_of(folder):
+                left.setdefault(root, {})[folder] = own
+                continue
+            if self._leftovers.is_home(folder):
+                own = dict(own)
+                for name in [name for name in own if name.startswith(".")]:
+                    if root := self._leftovers.root_of(f"{folder}/{name}"):
+                        left[root] = {folder: {name: own.pop(name)}}
+            others |= {folder: own} if own else {}
+        return others
+
+    def _leftover(self, root: str, files: Files) -> Written:
+        members = _paths(files)
+        folder = posixpath.dirname(root) if members == (root,) else root
+        return replace(
+            self._written(root, folder, *_totals(files)),
+            is_leftover=True,
+            patterns=self._patterns(files, folder),
+            code_folder=self._places.code_folder(folder),
+            members=members,
+        )
 
     def with_unread(self, known: Sequence[Written]) -> list[Written]:
         """Return the findings, with the folders that the walk did not finish."""
@@ -67,10 +97,12 @@ class Findings:
             is_temporary = folder in walk.temporary
             if is_temporary or (walk.top and one.kind == database_headers.SNAPSHOT):
                 yield replace(found, is_guess=True, is_temporary=is_temporary)
+                continue
+            found = replace(found, code_folder=self._places.code_folder(folder))
+            if self._leftovers.root_of(path) and not self._is_held(path):
+                yield replace(found, is_guess=True, is_leftover=True)
             else:
-                yield replace(
-                    found, database=one.kind, code_folder=self._places.code_folder(folder)
-                )
+                yield replace(found, database=one.kind)
 
     def _other_data(self, folder: str, files: Files) -> list[Written]:
         """Return one finding for the files at or below a folder, or one for each of a few."""

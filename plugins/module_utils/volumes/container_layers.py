@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import os
 import re
+import stat
 import subprocess
 import time
 from collections.abc import Mapping, Sequence
@@ -16,7 +17,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
-from typing import Any
+from typing import Any, BinaryIO, Optional
 
 # Nothing that happens later than this belongs to a container's start.
 START_SECONDS = 300
@@ -32,6 +33,10 @@ class Layers:
 
     upper: str
     lower: tuple[str, ...] = ()
+
+
+# Each tree has its path in the container, which is "" for the layer.
+Trees = list[tuple[Optional[Layers], str]]
 
 
 @dataclass(frozen=True)
@@ -78,6 +83,39 @@ def layers_of(container: Mapping[str, Any]) -> Layers | None:
     return None
 
 
+def trees_of(container: Mapping[str, Any]) -> Trees:
+    """Return the anonymous volumes, which the next task does not get either, and the layer."""
+    anonymous = [
+        (Layers(one["Source"]), one["Destination"])
+        for one in container.get("Mounts") or ()
+        if one.get("Type") == "volume" and re.fullmatch("[0-9a-f]{64}", one.get("Name", ""))
+    ]
+    return [*anonymous, (layers_of(container), "")]
+
+
+def locate(trees: Trees, path: str) -> tuple[str, str] | None:
+    """Return the host's folder with what a container wrote at a path, and the path below it."""
+    around = (tree for tree in trees if f"{path}/".startswith(f"{tree[1]}/"))
+    layers, top = max(around, key=lambda tree: len(tree[1]))
+    return (layers.upper, path[len(top) :]) if layers else None
+
+
+def open_file(folder: str, path: str) -> BinaryIO:
+    """Open a regular file below a folder of the host. Raises OSError.
+
+    The container can put a link or a device in the place of any part of the path.
+    """
+    handle = os.open(folder + path, os.O_PATH | os.O_NOFOLLOW)
+    try:
+        opened = PROC / f"self/fd/{handle}"
+        is_direct = os.readlink(opened) == os.path.realpath(folder).rstrip("/") + path
+        if not (is_direct and stat.S_ISREG(os.fstat(handle).st_mode)):
+            raise OSError(f"{path} is no regular file, or leads through a link")
+        return opened.open("rb")
+    finally:
+        os.close(handle)
+
+
 def parse_overlay(options: str) -> Layers | None:
     """Return the layers that an overlay's mount options name."""
 
@@ -117,6 +155,31 @@ def processes() -> list[Process]:
     return sorted(_processes_in(PROC), key=lambda one: (one.began, one.pid))
 
 
+def _family(pid: int, everyone: Sequence[Process]) -> list[Process]:
+    """Return a container's first process and its descendants, to which no `exec` belongs."""
+    family = [one for one in everyone if one.pid == pid]
+    members = {pid}
+    for one in everyone:
+        if one.parent in members:
+            family.append(one)
+            members.add(one.pid)
+    return family
+
+
+def _descriptors(pid: int, most: int | None = None) -> set[str]:
+    held = set()
+    with suppress(OSError):
+        for entry in list(os.scandir(PROC / f"{pid}/fd"))[:most]:
+            with suppress(OSError):
+                held.add(os.readlink(entry.path))
+    return held
+
+
+def open_files(pid: int, everyone: Sequence[Process]) -> set[str]:
+    """Return the paths that a container's own processes hold open, as they see them."""
+    return {path for one in _family(pid, everyone) for path in _descriptors(one.pid)}
+
+
 def _servers(family: Sequence[Process]) -> list[Process]:
     """Return the oldest process of each listening TCP socket."""
     listening = set()
@@ -130,11 +193,7 @@ def _servers(family: Sequence[Process]) -> list[Process]:
                 listening.add(f"socket:[{fields[9]}]")
     found = []
     for process in family:
-        held = set()
-        with suppress(OSError):
-            for entry in list(os.scandir(PROC / f"{process.pid}/fd"))[:256] if listening else ():
-                with suppress(OSError):
-                    held.add(os.readlink(entry.path))
+        held = _descriptors(process.pid, 256) if listening else set()
         if held & listening:
             found.append(process)
             listening -= held
@@ -147,12 +206,7 @@ def start_ended(pid: int, started: float, everyone: Sequence[Process]) -> tuple[
     No client wrote anything before the process that listens existed. A script that becomes the
     server with `exec` keeps its own age, and then its oldest worker or thread shows the time.
     """
-    family = [one for one in everyone if one.pid == pid]
-    members = {pid}
-    for one in everyone:
-        if one.parent in members:
-            family.append(one)
-            members.add(one.pid)
+    family = _family(pid, everyone)
     if not family or family[0].pid != pid:
         return started, started
     limit = started + START_SECONDS

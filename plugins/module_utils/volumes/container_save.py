@@ -58,8 +58,9 @@ class Selection:
 class Outcome:
     """`content` describes a task's data. `volume` has its copy, and `failure` says what it lacks.
 
-    `folder` is the copy's path on the node. With `is_guess`, all the data may be a cache.
-    `expired` are the earlier copies that were removed.
+    `folder` is the copy's path on the node. With `is_guess`, all the data may be a cache
+    or a leftover, and with `is_leftover` all is a leftover. `expired` are the earlier copies that
+    were removed.
     """
 
     stack: str
@@ -67,6 +68,7 @@ class Outcome:
     task: str
     content: str = ""
     is_guess: bool = False
+    is_leftover: bool = False
     volume: str = ""
     folder: str = ""
     failure: str = ""
@@ -85,7 +87,8 @@ def save_all(engine: Engine, selection: Selection, dry: bool) -> list[Outcome]:
             outcome = replace(
                 outcome,
                 content=", ".join(describe(entry, task.complete) for entry in task.written),
-                is_guess=all(entry.is_guess for entry in task.written),
+                is_guess=all(entry.is_guess or entry.is_leftover for entry in task.written),
+                is_leftover=all(entry.is_leftover for entry in task.written),
                 failure=task.failure,
             )
             if task.written:
@@ -103,7 +106,7 @@ def save_all(engine: Engine, selection: Selection, dry: bool) -> list[Outcome]:
 
 def save(engine: Engine, container: Api, task: TaskWrites, paths: Sequence[SavedPath]) -> Path:
     """Make the task's copy, and return its folder. An earlier copy stays until then."""
-    size = sum(max(entry.size, _disk_usage(container, entry.path)) for entry in paths)
+    size = sum(max(entry.size, _disk_usage(container, entry)) for entry in paths)
     need_space(size, Path(engine.get("/info")["DockerRootDir"]), "the copy")
     created = epoch(container["Created"])
     copy = SavedCopy(
@@ -115,6 +118,8 @@ def save(engine: Engine, container: Api, task: TaskWrites, paths: Sequence[Saved
     scratch, earlier = data.with_name("fetched"), data.with_name("replaced")
     shutil.rmtree(scratch, ignore_errors=True)
     try:
+        if not task.running:
+            copy = replace(copy, paths=(*paths, *_carry_over(volume, paths, scratch)))
         _fetch_all(engine, container, task, paths, scratch / saved_copies.FILES)
         replace(copy, slot=task.slot, size=folders.size_of(str(scratch))).write(scratch)
         command("sync", "-f", str(scratch))
@@ -143,8 +148,30 @@ def _expire(engine: Engine, newest: str) -> list[str]:
     return removed
 
 
-def _disk_usage(container: Api, path: str) -> int:
+def _carry_over(volume: Api, paths: Sequence[SavedPath], scratch: Path) -> list[SavedPath]:
+    """Give a new copy the leftovers of the earlier one, as `volume keep` asks for none.
+
+    The earlier versions of `paths` stay behind.
+    """
+    earlier = saved_copies.read(volume)
+    leftovers = earlier.leftovers_besides([entry.path for entry in paths]) if earlier else []
+    if leftovers:
+        scratch.mkdir()
+        command("cp", "--archive", "--link", str(saved_copies.files_of(volume)), str(scratch))
+        root = (scratch / saved_copies.FILES).resolve()
+        for entry in paths:
+            for suffix in ("", *JOURNALS) if entry.is_loose else ("",):
+                old = Path(f"{root}{entry.path}{suffix}")
+                if old.parent.resolve() == old.parent:
+                    command("rm", "-rf", "--", str(old))
+    return leftovers
+
+
+def _disk_usage(container: Api, entry: SavedPath) -> int:
     """Return a path's whole size, as the scan counts neither caches nor the files of the start."""
+    if not entry.is_whole:
+        return 0
+    path = entry.path
     for mount in container.get("Mounts") or ():
         if mount["Destination"] == path:
             return folders.size_of(mount["Source"])
@@ -157,9 +184,10 @@ def _fetch_all(
 ) -> None:
     """Copy the paths below `root`. The container is paused while a database is copied."""
     databases = [entry.path for entry in task.written if entry.database or entry.is_guess]
-    root.mkdir(parents=True)
+    root.mkdir(parents=True, exist_ok=True)
+    container_copy.files_of(engine, container).fetch_leftovers(task.written, root)
     # An outer folder comes first, and lacks only the volumes that are mounted inside it.
-    for entry in sorted(paths, key=lambda entry: entry.path):
+    for entry in sorted((one for one in paths if one.is_whole), key=lambda one: one.path):
         parent = root / posixpath.dirname(entry.path).lstrip("/")
         if not parent.resolve().is_relative_to(root.resolve()):
             raise BackupError(f"{entry.path} leads through a link.")

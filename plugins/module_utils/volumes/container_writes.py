@@ -26,7 +26,8 @@ from .container_data import (
     disposable_paths,
 )
 from .container_findings import Findings
-from .container_layers import START_SECONDS, Layers, seconds_of
+from .container_layers import START_SECONDS, seconds_of
+from .container_leftovers import Leftovers
 from .container_walk import GRACE_SECONDS, Walk
 
 STACK, SERVICE = "com.docker.stack.namespace", "com.docker.swarm.service.name"
@@ -43,16 +44,6 @@ Get = Callable[[str], Any]
 
 class ScanError(Exception):
     """The engine did not list its containers."""
-
-
-def _trees(container: Mapping[str, Any]) -> list[tuple[Layers | None, str]]:
-    """Return the layer and the anonymous volumes, which the next task does not get either."""
-    anonymous = [
-        (Layers(one["Source"]), one["Destination"])
-        for one in container.get("Mounts") or ()
-        if one.get("Type") == "volume" and re.fullmatch("[0-9a-f]{64}", one.get("Name", ""))
-    ]
-    return [*anonymous, (container_layers.layers_of(container), "")]
 
 
 def _setup(container: Mapping[str, Any]) -> tuple[object, ...]:
@@ -80,6 +71,7 @@ class Scanner:
     def __init__(self, request: Get) -> None:
         self._request = request
         self._processes = cache(container_layers.processes)
+        self._open_files = cache(lambda pid: container_layers.open_files(pid, self._processes()))
 
     @classmethod
     def of(cls, engine: Any) -> Scanner:
@@ -155,7 +147,7 @@ class Scanner:
                 continue
             # Only a running task shows how long the start takes.
             start = self.start_seconds(new)
-            task = self.container(old, (end - time.monotonic()) / 2, start_seconds=2 * start)
+            task = self.container(old, (end - time.monotonic()) / 2, True, 2 * start, new)
             if databases := tuple(one for one in task.written if one.database):
                 found.append(replace(task, written=databases))
         return found
@@ -171,17 +163,20 @@ class Scanner:
         seconds: float,
         for_messages: bool = True,
         start_seconds: float = 0,
+        successor: Mapping[str, Any] | None = None,
     ) -> TaskWrites:
         """Scan an inspected container, running or ended, for about `seconds` at most.
 
         Without `for_messages`, the result has every finding with its exact path. `start_seconds`
-        is the length of the container's start, if the caller knows it better.
+        is the length of the container's start, if the caller knows it better. The running
+        `successor` of an ended container shows which databases the service holds open.
         """
         labels, state = container["Config"].get("Labels") or {}, container["State"]
         end, found, complete = time.monotonic() + seconds, list[Written](), True
         failure = ""
         is_cache = bool(EVICTS.search(" ".join(container.get("Args") or ())))
-        trees, start_ended = _trees(container), cache(partial(self._start_ended, container))
+        trees = container_layers.trees_of(container)
+        start_ended = cache(partial(self._start_ended, container))
         for number, (layers, top) in enumerate(trees):
             if not layers or not os.access(layers.upper, os.R_OK):
                 failure = "its container's files cannot be read"
@@ -190,7 +185,8 @@ class Scanner:
             walk = Walk(layers, top, container, now + (end - now) / (len(trees) - number))
             try:
                 walk.run()
-                findings, own = Findings(walk), list[Written]()
+                is_held = partial(self._is_held, successor or container, walk)
+                findings, own = Findings(walk, Leftovers(walk, container), is_held), list[Written]()
                 # Most containers write only in their first seconds, and need no further requests.
                 if walk.databases or any(
                     max(one.values())[0] > GRACE_SECONDS for one in walk.files.values()
@@ -202,7 +198,7 @@ class Scanner:
             except (OSError, RecursionError) as error:  # such as folders nested a thousandfold
                 failure = f"the scan failed ({error})"
             complete = complete and not walk.unread
-        found.sort(key=lambda one: (not one.database, -one.size, one.path))
+        found.sort(key=lambda one: (not one.database, one.is_leftover, -one.size, one.path))
         task = task_of(container["Id"], labels, bool(state.get("Running")))
         task = replace(
             task, written=tuple(found), complete=complete and not failure, failure=failure
@@ -214,6 +210,14 @@ class Scanner:
         if for_messages:
             return replace(task, written=tuple(map(_printable, _shortened(task.written))))
         return task
+
+    def _is_held(self, container: Mapping[str, Any], walk: Walk, database: str) -> bool:
+        """Return whether the service holds a database open. An ended task may have done so."""
+        if not (pid := container["State"].get("Pid")):
+            return not container["State"].get("Running")
+        # A process that has no root of its own sees the host's path.
+        starts = (f"{database}/", f"{walk.on_host(database)}/")
+        return any(f"{path}/".startswith(starts) for path in self._open_files(pid))
 
     def _start_ended(self, container: Mapping[str, Any], started: float) -> tuple[float, float]:
         """Return the times up to which databases, and other files, belong to the start."""
@@ -236,14 +240,16 @@ class Scanner:
 def _shortened(found: Sequence[Written]) -> list[Written]:
     """Return the first findings, and one for the rest of each rule."""
     kept, rest = list(found[:MOST_FINDINGS]), found[MOST_FINDINGS:]
-    for rule in (DATABASE_RULE, DATA_RULE):
-        if more := [one for one in rest if one.rule == rule]:
+    for rule, is_leftover in ((DATABASE_RULE, False), (DATA_RULE, False), (DATA_RULE, True)):
+        if more := [one for one in rest if (one.rule, one.is_leftover) == (rule, is_leftover)]:
             folder = posixpath.commonpath([one.folder for one in more])
             files, size = sum(one.files for one in more), sum(one.size for one in more)
             patterns = sorted({pattern for one in more for pattern in one.label})
             patterns = patterns if all(one.label for one in more) else []
             summary = Written(folder, folder, files, size, more[0].database, True)
-            kept.append(replace(summary, patterns=patterns, code_folder=folder))
+            kept.append(
+                replace(summary, is_leftover=is_leftover, patterns=patterns, code_folder=folder)
+            )
     return kept
 
 

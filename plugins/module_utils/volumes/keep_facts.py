@@ -11,6 +11,7 @@ import shutil
 import time
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from pathlib import Path
 
 from ..engine.client import Engine, epoch, short_name, stack_filter
 from ..model.api import Api
@@ -22,7 +23,7 @@ from .container_places import SYSTEM
 from .container_writes import SERVICE, TASK, Scanner
 from .keep_model import NEW_FOLDERS, Node, RejectedError, Source
 from .restored_copies import copies_in
-from .saved_copies import SavedPath
+from .saved_copies import FILES, SavedCopy, SavedPath
 
 SCAN_SECONDS = 60
 _ANONYMOUS = re.compile("[0-9a-f]{64}")
@@ -71,22 +72,22 @@ def _scans(engine: Engine, stack: str) -> Iterator[tuple[Api, TaskWrites]]:
     containers = list(filter(None, (engine.find(f"/containers/{t['Id']}/json") for t in tasks)))
     scanner = Scanner.of(engine)
     # Only a running task shows how long the start takes.
-    starts = {
-        container["Config"]["Labels"][SERVICE]: scanner.start_seconds(container)
+    running = {
+        container["Config"]["Labels"][SERVICE]: container
         for container in containers
         if container["State"]["Running"]
     }
     for container in containers:
-        start = starts.get(container["Config"]["Labels"][SERVICE], 0)
-        start = 0 if container["State"]["Running"] else start
-        writes = scanner.container(container, SCAN_SECONDS, for_messages=False, start_seconds=start)
-        yield container, writes
+        is_running = container["State"]["Running"]
+        successor = None if is_running else running.get(container["Config"]["Labels"][SERVICE])
+        start = scanner.start_seconds(successor) if successor else 0
+        yield container, scanner.container(container, SCAN_SECONDS, False, start, successor)
 
 
 def _of_container(engine: Engine, inspected: Api, writes: TaskWrites, search: Search) -> Source:
     service = short_name(search.stack, writes.service)
     files = container_copy.files_of(engine, inspected)
-    items = files.paths_of(writes.written)
+    items = files.paths_of([entry for entry in writes.written if not entry.is_leftover])
     named = list(search.paths) if search.service in ("", service) else []
     for path in named:
         known = [item.path for item in items]
@@ -108,6 +109,22 @@ def _of_container(engine: Engine, inspected: Api, writes: TaskWrites, search: Se
     )
 
 
+def _saved_items(copy: SavedCopy, folder: Path, search: Search) -> list[SavedPath]:
+    """Return a copy's data. A leftover counts only in a folder that the user has named."""
+    items = [entry for entry in copy.paths if not entry.is_leftover]
+    for path in search.paths if search.service in ("", copy.service) else ():
+        named = [
+            entry
+            for entry in copy.paths
+            if entry.is_leftover and (is_within(path, entry.path) or is_within(entry.path, path))
+        ]
+        hides_code = any(is_within(entry.code_folder, path) for entry in named)
+        if named and not hides_code and Path(f"{folder / FILES}{path}").is_dir():
+            count, size = sum(one.files for one in named), sum(one.size for one in named)
+            items.append(SavedPath(path, count, size))
+    return items
+
+
 def _of_saved_copies(volumes: Sequence[Api], search: Search) -> Iterator[Source]:
     for volume in volumes:
         for folder, copy in copies_in(volume).items():
@@ -116,7 +133,7 @@ def _of_saved_copies(volumes: Sequence[Api], search: Search) -> Iterator[Source]
             name = f"backup-{copy.task[:6]}-{stamp}" if is_restored else copy.task[:12]
             if copy.stack == search.stack:
                 source = Source(name, copy.service, search.node, copy.created, copy.time)
-                yield replace(source, saved=str(folder), items=copy.paths)
+                yield replace(source, saved=str(folder), items=_saved_items(copy, folder, search))
 
 
 def sources_of(engine: Engine, search: Search) -> list[Source]:

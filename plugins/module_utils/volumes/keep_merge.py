@@ -224,6 +224,19 @@ def _take_owner(source: Path, target: Path, is_new: bool) -> None:
         shutil.copystat(source, target)
 
 
+def _reduce_to_leftovers(volume: Api, folder: Path, parts: Sequence[Part]) -> bool:
+    """Take the merged paths out of a saved copy if it also has leftovers, and return whether."""
+    own = [part for part in parts if Path(part.saved) == folder]
+    copy = saved_copies.read({**volume, "Mountpoint": str(folder)})
+    paths = [path for part in own for path in _paths_of(part)]
+    if not (copy and (leftovers := copy.leftovers_besides(paths))):
+        return False
+    replace(copy, paths=tuple(leftovers), size=0).write(folder)
+    for path in (path for part in own for path in _saved_paths(part)):
+        (shutil.rmtree if path.is_dir() else os.unlink)(path)
+    return True
+
+
 def clean_up(engine: Engine, merges: Sequence[Merge], node: str) -> list[str]:
     """Remove a node's scratch volumes and merged saved copies, and return lines about those."""
     for merge in merges:
@@ -233,7 +246,12 @@ def clean_up(engine: Engine, merges: Sequence[Merge], node: str) -> list[str]:
     lines = []
     for volume in engine.get("/volumes")["Volumes"] or ():
         data = Path(volume["Mountpoint"])
-        restored = [folder for folder in saved if folder.parent == data]
+        own = [folder for folder in saved if data in (folder, folder.parent)]
+        reduced = [folder for folder in own if _reduce_to_leftovers(volume, folder, parts)]
+        if data in reduced:
+            lines.append(f"The saved copy {volume['Name']} is merged, and keeps its other files.")
+            continue
+        restored = [folder for folder in own if folder != data and folder not in reduced]
         for folder in restored:
             with suppress(FileNotFoundError):
                 (folder / saved_copies.MANIFEST).unlink()

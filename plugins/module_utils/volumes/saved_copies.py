@@ -12,7 +12,7 @@ The backup program runs this file too, so it imports only the standard library.
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -36,7 +36,13 @@ class SavedPath:
     is_database: bool = False
     is_loose: bool = False
     is_temporary: bool = False
+    is_leftover: bool = False
     code_folder: str = "/"
+
+    @property
+    def is_whole(self) -> bool:
+        """Whether the copy has all of the path. Of other leftovers it has the written files."""
+        return self.is_database or not self.is_leftover
 
     def joined(self, other: SavedPath) -> SavedPath:
         """Return the folder with the data of two findings in it."""
@@ -46,6 +52,7 @@ class SavedPath:
             size=self.size + other.size,
             is_database=self.is_database or other.is_database,
             is_temporary=self.is_temporary and other.is_temporary,
+            is_leftover=self.is_leftover and other.is_leftover,
             code_folder=max(self.code_folder, other.code_folder, key=len),
         )
 
@@ -77,11 +84,19 @@ class SavedCopy:
         """Whether the copy has only databases from temporary folders."""
         return bool(self.paths) and all(entry.is_temporary for entry in self.paths)
 
+    def leftovers_besides(self, paths: Sequence[str]) -> list[SavedPath]:
+        """Return the leftovers that are neither one of these paths nor below one."""
+        starts = tuple(f"{path}/" for path in paths)
+        return [
+            one for one in self.paths if one.is_leftover and not f"{one.path}/".startswith(starts)
+        ]
+
     def write(self, folder: Path) -> None:
         """Describe the copy in its folder, which makes it count."""
         details = asdict(self)
         manifest = {key: details[key] for key in _KEYS}
-        manifest["paths"] = [{key: one[key] for key in _PATH_KEYS} for one in details["paths"]]
+        paths = (one for one in details["paths"] if not one["is_leftover"])
+        manifest["paths"] = [{key: one[key] for key in _PATH_KEYS} for one in paths]
         for name, content in ((DETAILS, details), (MANIFEST, manifest)):
             (unfinished := folder / f"{name}.part").write_text(json.dumps(content), "utf-8")
             unfinished.replace(folder / name)

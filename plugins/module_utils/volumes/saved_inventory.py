@@ -19,7 +19,10 @@ KEPT_TEMPORARY = 2
 
 @dataclass(frozen=True)
 class Stored:
-    """A saved copy in a `volume`. `can_expire` is false for one that a restore has brought back."""
+    """A saved copy in a `volume`. `can_expire` is false for one that a restore has brought back.
+
+    With `is_leftover`, it has nothing that `volume keep` takes unasked.
+    """
 
     volume: str
     stack: str
@@ -28,6 +31,7 @@ class Stored:
     time: float
     size: int
     can_expire: bool
+    is_leftover: bool
 
 
 def stored_in(volumes: Iterable[Api]) -> Iterator[Stored]:
@@ -40,7 +44,10 @@ def stored_in(volumes: Iterable[Api]) -> Iterator[Stored]:
 def _stored(volume: str, copy: SavedCopy) -> Stored:
     size = copy.size or sum(entry.size for entry in copy.paths)
     can_expire = copy.is_temporary and volume == copy.volume
-    return Stored(volume, copy.stack, copy.service, copy.slot, copy.time, size, can_expire)
+    is_leftover = all(entry.is_leftover for entry in copy.paths)
+    return Stored(
+        volume, copy.stack, copy.service, copy.slot, copy.time, size, can_expire, is_leftover
+    )
 
 
 def expired(copies: Iterable[Stored], newest: str) -> list[str]:

@@ -94,7 +94,7 @@ class ContainerData:
 
     def diagnose(self) -> list[Finding]:
         """Return the doctor's findings. Its other checks report the nodes without a scan."""
-        findings = [loss.finding for loss in self._losses(self.tasks, LOST_LATER)]
+        findings = list(map(checks.for_doctor, self._losses(self.tasks, LOST_LATER)))
         unknown = self._unfinished([task for task in self.tasks if task.writes.container])
         return [*findings, *(replace(checks.as_warning(entry), remedy="") for entry in unknown)]
 

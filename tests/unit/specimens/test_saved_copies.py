@@ -6,7 +6,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import 
 from tests.specimens import files
 
 
-@pytest.mark.parametrize(("number", "temporary"), [(8, [])])
+@pytest.mark.parametrize(("number", "temporary"), [(8, []), (9, ["/tmp"])])
 def test_a_saved_copy_opens_and_does_not_expire_with_its_uploads(number, temporary):
     volume = {
         "Mountpoint": files.path(number, "saved-copy"),

@@ -26,7 +26,7 @@ from .repository import TAG, Repository
 from .restored_copies import backup_name, copies_in
 from .saved_copies import SavedCopy
 from .system import BackupError, Json, run
-from .volumes import ANONYMOUS, is_within, matches
+from .volumes import matches
 
 SCAN_SECONDS = 120
 STAGING_VOLUME = "swarm-backup-containers"
@@ -152,7 +152,7 @@ def _save(task: TaskWrites, root: Path) -> None:
     folder = root / _folder_name(copy)
     for attempts_left in reversed(range(ATTEMPTS)):
         try:
-            _fetch(files, copy, folder / saved_copies.FILES)
+            _fetch(files, task, copy, folder / saved_copies.FILES)
             _copy_databases(container, folder / saved_copies.FILES)
             break
         except COPY_ERRORS:
@@ -162,9 +162,10 @@ def _save(task: TaskWrites, root: Path) -> None:
     copy.write(folder)
 
 
-def _fetch(files: ContainerFiles, copy: SavedCopy, root: Path) -> None:
+def _fetch(files: ContainerFiles, task: TaskWrites, copy: SavedCopy, root: Path) -> None:
     root.mkdir(parents=True)
-    for entry in sorted(copy.paths, key=lambda entry: entry.path):
+    files.fetch_leftovers(task.written, root)
+    for entry in sorted((one for one in copy.paths if one.is_whole), key=lambda one: one.path):
         parent = root / posixpath.dirname(entry.path).lstrip("/")
         if not parent.resolve().is_relative_to(root.resolve()):
             raise BackupError(f"{entry.path} leads through a link.")
@@ -187,11 +188,8 @@ def _copy_databases(container: Json, root: Path) -> None:
 
 def _on_host(container: Json, path: str) -> Path | None:
     """Return the node's path of a file that a container has written."""
-    for mount in container.get("Mounts") or ():
-        if ANONYMOUS.fullmatch(mount.get("Name", "")) and is_within(path, mount["Destination"]):
-            return Path(mount["Source"], posixpath.relpath(path, mount["Destination"]))
-    layers = container_layers.layers_of(container)
-    return Path(layers.upper + path) if layers else None
+    place = container_layers.locate(container_layers.trees_of(container), path)
+    return Path("".join(place)) if place else None
 
 
 def _take_snapshot(repository: Repository, stack: str, root: Path) -> None:
