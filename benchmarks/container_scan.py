@@ -19,8 +19,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.contain
     Scanner,
 )
 
-# The numbers of written files, and of the folders that they are in.
-CASES = ((30, 1), (100_000, 1), (100_000, 25_000))
+# The numbers of written files, of the folders that they are in, and their place.
+CASES = (
+    (30, 1, "media"),
+    (100_000, 1, "media"),
+    (100_000, 25_000, "media"),
+    (100_000, 10_000, ".next/cache"),
+)
 
 
 def fill(folder: Path, files: int, folders: int) -> None:
@@ -70,11 +75,11 @@ def main() -> None:
     print("|---" * 6 + "|")
     with tempfile.TemporaryDirectory() as image:
         fill(Path(image, "app/node_modules"), 30_000, 4000)
-        for files, folders in CASES:
+        for files, folders, place in CASES:
             with tempfile.TemporaryDirectory() as layer:
-                fill(Path(layer, "app/media"), files, folders)
+                fill(Path(layer, "app", place), files, folders)
                 Path(layer, "app/state").write_bytes(b"SQLite format 3\0".ljust(4096, b"\0"))
-                measure(Path(layer), Path(image), f"{files}, {folders}")
+                measure(Path(layer), Path(image), f"{files}, {folders} in {place}")
 
 
 if __name__ == "__main__":

@@ -137,8 +137,26 @@ def scanned(facts: Mapping[str, Api]) -> list[Task]:
     # Only managers see `deploy.labels`.
     return [
         one.without(services_of(facts, one.stack).get(one.service, {}).get("disposable", ()))
-        for one in (*tasks, *_unscanned(facts))
+        for one in (*_compared(tasks), *_unscanned(facts))
     ]
+
+
+def _compared(tasks: Sequence[Task]) -> list[Task]:
+    """Apply the rule of volumes/container_twins.py to equal findings, which two nodes may have."""
+    holders: dict[tuple[str, str], dict[str, bool]] = {}
+    for writes in (task.writes for task in tasks):
+        for one in (one for one in writes.written if one.digest):
+            holders.setdefault((writes.service, one.digest), {})[writes.task] = one.is_early
+    compared = []
+    for task in tasks:
+        kept = []
+        for one in task.writes.written:
+            known = holders.get((task.writes.service, one.digest), {})
+            others = [is_early for name, is_early in known.items() if name != task.writes.task]
+            if not (one.is_early and any(others)):
+                kept.append(replace(one, is_leftover=True) if others else one)
+        compared.append(replace(task, writes=replace(task.writes, written=tuple(kept))))
+    return compared
 
 
 def _unscanned(facts: Mapping[str, Api]) -> list[Task]:

@@ -29,7 +29,8 @@ class Written:
 
     `patterns` match the files. A label at or above `code_folder` does not cover a database.
     `members` are the files of a leftover or of a folder among the sources. Only the node's own
-    scans keep them.
+    scans keep them. `digest` is a hash of the files if they are few, and with `is_early` the task
+    wrote them all soon after its start.
     """
 
     path: str
@@ -44,6 +45,8 @@ class Written:
     patterns: Sequence[str] = ()
     code_folder: str = "/"
     members: Sequence[str] = ()
+    digest: str = ""
+    is_early: bool = False
 
     @property
     def label(self) -> Sequence[str]:

@@ -12,6 +12,7 @@ from . import container_patterns, database_headers
 from .container_data import Written
 from .container_layers import START_SECONDS
 from .container_leftovers import Leftovers
+from .container_twins import DIGEST_BYTES, DIGEST_FILES, LOGS, Match, Twins
 from .container_walk import Files, Walk
 
 # So many files among the image's are named one by one.
@@ -22,9 +23,11 @@ ASSETS = (".css", ".js")
 class Findings:
     """The data of a finished walk. `is_held` tells whether the service has a database open."""
 
-    def __init__(self, walk: Walk, leftovers: Leftovers, is_held: Callable[[str], bool]) -> None:
+    def __init__(
+        self, walk: Walk, leftovers: Leftovers, twins: Twins, is_held: Callable[[str], bool]
+    ) -> None:
         self._walk, self._places = walk, walk.places
-        self._leftovers, self._is_held = leftovers, is_held
+        self._leftovers, self._twins, self._is_held = leftovers, twins, is_held
         self._files = dict(walk.files)  # without those of the databases' folders, in the end
 
     def after(self, certain: float, probable: float, is_cache: bool) -> list[Written]:
@@ -37,8 +40,10 @@ class Findings:
                 groups.setdefault(self._places.folder_for(folder), {})[folder] = own
         left: dict[str, Files] = {}
         for folder, files in groups.items():
-            files = _later(files, max(end, _asset_build(files)))
-            found += self._other_data(folder, self._without_leftovers(files, left))
+            own_files, repeated = self._twins.split(_later(files, max(end, _asset_build(files))))
+            found += self._other_data(folder, self._without_leftovers(own_files, left))
+            if repeated := self._without_leftovers(repeated, left):
+                _add(left.setdefault(folder, {}), repeated)
         return found + [self._leftover(root, files) for root, files in left.items()]
 
     def _without_leftovers(self, files: Files, left: dict[str, Files]) -> Files:
@@ -46,7 +51,7 @@ class Findings:
         others = Files()
         for folder, own in files.items():
             if root := self._leftovers.root_of(folder):
-                left.setdefault(root, {})[folder] = own
+                _add(left.setdefault(root, {}), {folder: own})
                 continue
             if self._leftovers.is_home(folder):
                 own = dict(own)
@@ -71,8 +76,10 @@ class Findings:
         """Return the findings, with the folders that the walk did not finish."""
         folders = {self._places.folder_for(folder) for folder in self._walk.unread}
         # No pattern of the files that were read stands for the others.
-        found = [replace(one, patterns=()) if one.path in folders else one for one in known]
-        folders -= {one.path for one in known}
+        found = [
+            replace(one, patterns=(), digest="") if one.path in folders else one for one in known
+        ]
+        folders -= {one.path for one in known if not one.is_leftover}
         return found + [self._written(folder, folder, 0, 0) for folder in sorted(folders)]
 
     def _databases(self, certain: float, is_cache: bool) -> Iterator[Written]:
@@ -89,6 +96,9 @@ class Findings:
             is_used = changed > certain or _later(inside, certain - walk.started)
             if not is_used or (is_cache and one.kind.startswith(database_headers.SNAPSHOT)):
                 continue
+            paths, second = [path, *(path + log for log in LOGS)], changed - walk.started
+            if (match := Match.NONE if one.up else self._twins.match(paths, second)) is Match.EARLY:
+                continue
             found = self._written(path, walk.top or folder, count, size)
             if one.up and found.among_sources:
                 found = replace(found, patterns=self._patterns(inside, folder))
@@ -99,10 +109,11 @@ class Findings:
                 yield replace(found, is_guess=True, is_temporary=is_temporary)
                 continue
             found = replace(found, code_folder=self._places.code_folder(folder))
-            if self._leftovers.root_of(path) and not self._is_held(path):
+            if match or (self._leftovers.root_of(path) and not self._is_held(path)):
                 yield replace(found, is_guess=True, is_leftover=True)
             else:
-                yield replace(found, database=one.kind)
+                found = replace(found, database=one.kind)
+                yield found if one.up else self._signed(found, paths, second)
 
     def _other_data(self, folder: str, files: Files) -> list[Written]:
         """Return one finding for the files at or below a folder, or one for each of a few."""
@@ -111,14 +122,27 @@ class Findings:
         summary, own = self._written(folder, folder, *_totals(files)), folder.rstrip("/")
         if list(files) == [own] and summary.files <= (MOST_NAMED if summary.among_sources else 1):
             return [
-                replace(
-                    self._written(f"{own}/{name}", folder, 1, size),
-                    patterns=self._patterns({own: {name: (second, size)}}, folder),
+                self._described(
+                    self._written(f"{own}/{name}", folder, 1, file[1]), {own: {name: file}}
                 )
-                for name, (second, size) in files[own].items()
+                for name, file in files[own].items()
             ]
         members = _paths(files) if summary.among_sources else ()
-        return [replace(summary, patterns=self._patterns(files, folder), members=members)]
+        return [self._described(replace(summary, members=members), files)]
+
+    def _described(self, found: Written, files: Files) -> Written:
+        found = replace(found, patterns=self._patterns(files, found.folder))
+        if found.files > DIGEST_FILES:
+            return found
+        return self._signed(
+            found, _paths(files), max(max(own.values())[0] for own in files.values())
+        )
+
+    def _signed(self, found: Written, paths: Sequence[str], second: float) -> Written:
+        """Return a finding with what the comparison with other nodes needs."""
+        if found.size > DIGEST_BYTES:
+            return found
+        return replace(found, digest=self._twins.digest_of(paths), is_early=second <= START_SECONDS)
 
     def _patterns(self, files: Files, folder: str) -> tuple[str, ...]:
         return container_patterns.of_files(files, folder, self._places.is_shared)
@@ -138,6 +162,11 @@ def _later(files: Files, end: float) -> Files:
         elif some := {name: file for name, file in own.items() if file[0] > end}:
             later[folder] = some
     return later
+
+
+def _add(files: Files, more: Files) -> None:
+    for folder, own in more.items():
+        files[folder] = files.get(folder, {}) | own
 
 
 def _totals(files: Files) -> tuple[int, int]:

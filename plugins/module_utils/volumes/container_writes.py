@@ -28,6 +28,7 @@ from .container_data import (
 from .container_findings import Findings
 from .container_layers import START_SECONDS, seconds_of
 from .container_leftovers import Leftovers
+from .container_twins import Twins
 from .container_walk import GRACE_SECONDS, Walk
 
 STACK, SERVICE = "com.docker.stack.namespace", "com.docker.swarm.service.name"
@@ -36,6 +37,7 @@ TASK, TASK_NAME = "com.docker.swarm.task.id", "com.docker.swarm.task.name"
 # A scan ends as soon as it has read everything, and the walk's limits usually come first.
 SCAN_SECONDS = 60
 MOST_FINDINGS = 500
+MOST_TWINS = 8
 EVICTS = re.compile(r"maxmemory-policy[ =]+allkeys")
 
 # Returns the engine's parsed response to a GET request.
@@ -71,6 +73,7 @@ class Scanner:
     def __init__(self, request: Get) -> None:
         self._request = request
         self._processes = cache(container_layers.processes)
+        self._all = cache(lambda: self._get("/containers/json?all=true") or ())
         self._open_files = cache(lambda pid: container_layers.open_files(pid, self._processes()))
 
     @classmethod
@@ -136,7 +139,7 @@ class Scanner:
         """
         end, found = time.monotonic() + seconds, []
         by_slot: dict[str, list[Any]] = {}
-        for one in self._get("/containers/json?all=true") or ():  # the newest is first
+        for one in self._all():  # the newest is first
             if name := (one.get("Labels") or {}).get(TASK_NAME):
                 by_slot.setdefault(name.rpartition(".")[0], []).append(one)
         for newest, *older in by_slot.values():
@@ -177,6 +180,7 @@ class Scanner:
         is_cache = bool(EVICTS.search(" ".join(container.get("Args") or ())))
         trees = container_layers.trees_of(container)
         start_ended = cache(partial(self._start_ended, container))
+        others = cache(partial(self._others, container))
         for number, (layers, top) in enumerate(trees):
             if not layers or not os.access(layers.upper, os.R_OK):
                 failure = "its container's files cannot be read"
@@ -186,7 +190,8 @@ class Scanner:
             try:
                 walk.run()
                 is_held = partial(self._is_held, successor or container, walk)
-                findings, own = Findings(walk, Leftovers(walk, container), is_held), list[Written]()
+                findings = Findings(walk, Leftovers(walk, container), Twins(walk, others), is_held)
+                own = list[Written]()
                 # Most containers write only in their first seconds, and need no further requests.
                 if walk.databases or any(
                     max(one.values())[0] > GRACE_SECONDS for one in walk.files.values()
@@ -210,6 +215,18 @@ class Scanner:
         if for_messages:
             return replace(task, written=tuple(map(_printable, _shortened(task.written))))
         return task
+
+    def _others(self, container: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+        """Return the newest other containers of a container's service on this node, inspected."""
+        service = (container["Config"].get("Labels") or {}).get(SERVICE)
+        names = [
+            one["Id"]
+            for one in (self._all() if service else ())
+            if (one.get("Labels") or {}).get(SERVICE) == service and one["Id"] != container["Id"]
+        ]
+        return [
+            one for name in names[:MOST_TWINS] if (one := self._get(f"/containers/{name}/json"))
+        ]
 
     def _is_held(self, container: Mapping[str, Any], walk: Walk, database: str) -> bool:
         """Return whether the service holds a database open. An ended task may have done so."""

@@ -1,0 +1,1 @@
+../../../../plugins/module_utils/volumes/container_twins.py
