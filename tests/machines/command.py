@@ -6,6 +6,7 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Mapping
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -52,7 +53,14 @@ def _log():
     return ARTIFACTS / f"{cluster().machines.name}-commands.log"
 
 
-def monsterstack(folder, *words, version=PROJECT, env=(), public=True, typed=None):
+def monsterstack(
+    folder: Path,
+    *words: str,
+    version: Path = PROJECT,
+    env: Mapping[str, str] | None = None,
+    public: bool = True,
+    typed: str | None = None,
+) -> Run:
     """Return the exit code, output and result.json. `version` is the checkout whose command runs.
 
     The output also goes to artifacts/LAB-commands.log. Most tests request their sites as strangers,
@@ -61,7 +69,7 @@ def monsterstack(folder, *words, version=PROJECT, env=(), public=True, typed=Non
     """
     if public and version == PROJECT and words[0] in NEW_SITE:
         words = (*words, "--public")
-    variables = _environment(version) | dict(env)
+    variables = _environment(version) | dict(env or {})
     for stale in folder.glob("artifacts/*/result.json"):
         stale.unlink()
     began = time.monotonic()
