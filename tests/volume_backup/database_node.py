@@ -24,6 +24,8 @@ CONDA = {
     "mongod": "mongodb=8.0 mongo-tools",
     "sqlite": "sqlite=3.53",
     "postgres": "postgresql=17",
+    "postgres:11": "postgresql=11",
+    "postgres:14": "postgresql=14",
     "postgres:18": "postgresql=18",
     "mysqld": "mysql-server=9 mysql-client=9",
     "mysqld:8.4": "mysql-server=8.4 mysql-client=8.4",
@@ -60,7 +62,7 @@ check_mongodb
 [[ "$*" == *--dbpath* ]] || set -- "$@" --dbpath=/data/db
 exec "$@" --port="$PGPORT" --nounixsocket
 """
-SCRIPTS = {"postgres": POSTGRES, "mongod": MONGODB}
+SCRIPTS = {"postgres": POSTGRES, "mongod": MONGODB, "sleep": 'exec "$@"'}
 
 
 @cache
@@ -210,7 +212,8 @@ class DatabaseNode(Node):
             case "POST", ["containers", "create"]:
                 mounts = dict(one.split(":")[1::-1] for one in body["HostConfig"]["Binds"])
                 image = body["Image"] if body["Image"] in CONDA else self.image
-                made = Container(self.root, image, body["Cmd"], pairs(body["Env"]), mounts)
+                command = [*(body["Entrypoint"] or ()), *(body["Cmd"] or [self.program])]
+                made = Container(self.root, image, command, pairs(body["Env"]), mounts)
                 self.loaders.append(body)
                 self.running[path.partition("=")[2]] = made
             case "POST", ["containers", name, "stop"]:

@@ -1,6 +1,5 @@
-"""A dump goes into staging's server or a newer version, with the real servers and restic."""
+"""A dump goes into staging's server, with the real servers and restic."""
 
-import json
 import tempfile
 from pathlib import Path
 
@@ -92,38 +91,3 @@ def test_mongodb_gets_the_documents_and_keeps_its_accounts():
         client = loaded(production, staging).mongo("root", "test")
         assert list(client.shop.notes.find()) == [{"_id": "live"}]
         assert [user["user"] for user in client.admin.system.users.find()] == ["root"]
-
-
-TABLES = """
-CREATE TABLE "a b" (t text, f float8, at timestamptz, doc json, raw bytea);
-INSERT INTO "a b" VALUES ('🙂', 0.1 + 0.2, now(), '{"a": "\\u0000"}', '\\x00ff'),
-  (DEFAULT, 1, NULL, NULL, NULL);
-CREATE TABLE child (own int) INHERITS ("a b"); ALTER TABLE "a b" ADD late int;
-INSERT INTO child (own, late) VALUES (1, 2); CREATE TABLE nothing ();
-CREATE DATABASE "second=db"; ALTER SYSTEM SET work_mem = '7MB'
-"""
-
-
-def upgraded(node, code=0):
-    new = {"image": "postgres:18", "target": HOME, "data": f"{HOME}/18/docker"}
-    arguments = "shop_db", str(node.data), tempfile.mkdtemp(dir=node.root), json.dumps(new)
-    return node.run("upgrade", *arguments, code=code).strip()
-
-
-def test_postgres_17_becomes_18_with_its_rows_passwords_and_settings():
-    with postgres("live") as node:
-        node.database.sql(TABLES, "shop", "live")
-        root = Path(upgraded(node))
-        assert node.database.sql("SELECT count(*) FROM child", "shop", "live") == ["1"]
-        node.image, node.variables["PGDATA"] = "postgres:18", f"{HOME}/18/docker"
-        query = 'SHOW server_version_num; SELECT count(*) FROM "a b"; SHOW work_mem'
-        version, *rest = node.serve("new", root).sql(query, "shop", "live")
-        assert (version[:2], rest) == ("18", ["3", "7MB"])
-
-
-def test_a_copy_with_one_other_value_fails_the_upgrade():
-    with postgres("live") as node:
-        node.database.sql(TABLES, "shop", "live")
-        node.damage = lambda output: output.replace("🙂".encode(), b"?")
-        assert 'the copy differs in postgres.public."a b".' in upgraded(node, code=1)
-        assert list(node.running) == ["shop_db"]

@@ -34,7 +34,7 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import NoReturn
 
-from . import archives, copies, live_dump, whereabouts
+from . import archives, copies, live_dump, upgrade, whereabouts
 from .dumps import restore
 from .engine import docker
 from .jobs import (
@@ -146,8 +146,8 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
 def without_repository(command: str, volume: str, root: str, folder: str, *more: str) -> None:
     with alone():
         if command == "upgrade":
-            new = copies.NewVersion(**json.loads(more[0]))
-            print(copies.upgrade(volume, Path(root), Path(folder), new))
+            new, copy = upgrade.NewVersion(**json.loads(more[0])), Path(folder, "root")
+            print(*upgrade.upgrade(volume, Path(root), copy, new), copy, sep="\n")
         elif command == "load":
             archives.load(volume, Path(root), Path(folder))
         else:

@@ -1,39 +1,20 @@
-"""Load a dump into a server that is not its own: staging's, or a newer major version's."""
+"""Load a dump into a server that is not its own: staging's."""
 
 from __future__ import annotations
 
 import os
 import shutil
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 
-from . import postgres
-from .archives import SECONDS
 from .databases import POSTGRES, Database, databases_in
 from .dialects import dialect_of
-from .dumps import (
-    KEPT,
-    dumped,
-    keep_files,
-    load_into,
-    read_manifest,
-    restore,
-    running_database,
-)
+from .dumps import KEPT, keep_files, load_into, read_manifest, restore
 from .engine import docker
-from .loader import LOADER, Loader
+from .loader import Loader
 from .repository import Repository, Snapshot
 from .system import BackupError
 from .unproven import databases_below
-
-
-@dataclass(frozen=True)
-class NewVersion:
-    """The new PostgreSQL: `target` is the mount point of its volume, and `data` its PGDATA."""
-
-    image: str
-    target: str
-    data: str
 
 
 def fetch_for(repository: Repository, snapshot: Snapshot, folder: Path, volume: str) -> Path:
@@ -72,35 +53,6 @@ def fetch_for(repository: Repository, snapshot: Snapshot, folder: Path, volume: 
         load_into(Loader(server, root, seconds, trial=False, logins=logins), manifest, saved, data)
 
     return restore(repository, snapshot, folder, load_dump=load)
-
-
-def upgrade(volume: str, present: Path, folder: Path, new: NewVersion) -> Path:
-    """Copy the running PostgreSQL in `present` into a new server, and compare all rows.
-
-    Return the root of the new data. Raises BackupError, OSError.
-    """
-    database = running_database(volume, present)
-    if not database or database.server.program != POSTGRES:
-        raise BackupError("no PostgreSQL runs on it that a dump can copy.")
-    old, data = database.server, database.server.folder(present)
-    variables = {**old.environment, "PGDATA": new.data}
-    server = replace(old, images=[new.image], target=new.target, data=new.data)
-    server = replace(server, environment=variables)
-    loader = Loader(server, folder / "root", SECONDS, trial=False)
-    with dumped(database, present, SECONDS) as dump:
-        load_into(loader, dump.manifest, dump.folder, data)
-        options = dump.manifest.options
-    login = postgres.recipe(database, data).login
-    with loader.serving(options):
-        copied = postgres.tables(LOADER, {**login, **postgres.address(server.folder(loader.root))})
-    # The old server is read last, so a write during the copy shows too.
-    if different := sorted(
-        {name for name, _rows in copied ^ postgres.tables(database.container, login)}
-    ):
-        raise BackupError(
-            f"the copy differs in {', '.join(different[:5])}. Stop any client outside the stack."
-        )
-    return loader.root
 
 
 def _mounted_root(database: Database) -> Path:

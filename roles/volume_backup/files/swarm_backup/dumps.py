@@ -11,17 +11,19 @@ import json
 import os
 import tempfile
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import asdict, dataclass, replace
 from functools import partial
 from pathlib import Path
 
 from . import mysql
 from .capacity import need_space, reserve, scratch, watched
-from .databases import Database, Recipe, Server, databases_in
+from .databases import POSTGRES, Database, Recipe, Server, databases_in
 from .dialects import dialect_of
 from .engine import docker
 from .live_dump import dump_into
 from .loader import Loader, Manifest, remove_loader
+from .postgres_settings import Move
 from .repository import DUMP_VOLUME, SPARE_BYTES, Repository, Snapshot
 from .snapshot import COPIES_VOLUME, pattern
 from .system import LOCK_SECONDS, STATE, BackupError, load, run, write
@@ -71,7 +73,7 @@ def discard() -> None:
         docker("DELETE", f"/volumes/{name}", seconds=LOCK_SECONDS)
 
 
-def _copy(entries: Sequence[Path], folder: Path) -> None:
+def copy_into(entries: Sequence[Path], folder: Path) -> None:
     for entry in entries:
         code, _output, errors = run(
             ["cp", "-a", "--remove-destination", str(entry), str(folder)], None
@@ -84,19 +86,30 @@ def keep_files(database: Database, recipe: Recipe, data: Path, folder: Path) -> 
     """Copy the settings in a data directory into a dump's folder."""
     (folder / KEPT).mkdir()
     kept = [one for one in data.iterdir() if dialect_of(database.server).is_kept(one)]
-    _copy([one for one in kept if one.name not in recipe.renewed], folder / KEPT)
+    copy_into([one for one in kept if one.name not in recipe.renewed], folder / KEPT)
 
 
 @contextlib.contextmanager
-def dumped(database: Database, root: Path, seconds: float) -> Iterator[Dump]:
-    """Yield the dump once it is complete. Raises BackupError, NoDumpError, OSError."""
+def dumped(
+    database: Database,
+    root: Path,
+    seconds: float,
+    client: Callable[[Recipe], AbstractContextManager[tuple[str, Recipe]]] | None = None,
+) -> Iterator[Dump]:
+    """Yield the dump once it is complete. Raises BackupError, NoDumpError, OSError.
+
+    `client` provides another container for the dump's program, and the recipe that works there.
+    """
     dialect = dialect_of(database.server)
     data = database.server.folder(root)
     _remember(database.server)
     recipe = dialect.recipe(database, data)
     discard()
     with scratch(DUMP_VOLUME) as folder:
-        tail = dump_into(folder / dialect.FILE, database, recipe, seconds)
+        own = contextlib.nullcontext((database.container, recipe))
+        with client(recipe) if client else own as (container, used):
+            reached = replace(database, container=container)
+            tail = dump_into(folder / dialect.FILE, reached, used, seconds)
         if dialect.LAST_LINE not in tail:
             raise BackupError("the dump ends before its last line.")
         keep_files(database, recipe, data, folder)
@@ -174,12 +187,21 @@ def read_manifest(saved: Path) -> Manifest:
     return Manifest(**{**fields, "server": Server(**fields["server"])})
 
 
-def load_into(loader: Loader, manifest: Manifest, saved: Path, like: Path | None = None) -> None:
+def load_into(
+    loader: Loader,
+    manifest: Manifest,
+    saved: Path,
+    like: Path | None = None,
+    settings: Sequence[str] = (),
+) -> list[str]:
     """Load the dump in the folder `saved`, and add its settings. Raises BackupError, OSError.
 
     The server gets only empty folders, as in `prove`: an image refuses to create a database beside
     the data of another version. The volume's other files stay. The data directory gets the owner
     of the folder `like`, by default of the one that was dumped.
+
+    Return the settings that a newer PostgreSQL lacks. They are turned off in the volume's files,
+    to which `settings` adds paths in the container.
     """
     server, root = loader.server, loader.root
     if (data := server.folder(root)).resolve() != server.folder(root.resolve()):
@@ -188,13 +210,16 @@ def load_into(loader: Loader, manifest: Manifest, saved: Path, like: Path | None
     need_space(manifest.size, root, reserve(root) if loader.trial else SPARE_BYTES)
     with tempfile.TemporaryDirectory(dir=root.parent) as folder:
         empty_like(root, data, loaded := Path(folder, "root"))
-        replace(loader, root=loaded).load(manifest, saved)
+        known = replace(loader, root=loaded).load(manifest, saved)
         _move_in(loaded, root, data.relative_to(root))
     # Another image may run the server under another user ID.
     owner = data.stat()
     for entry in (saved / KEPT).rglob("*"):
         os.chown(entry, owner.st_uid, owner.st_gid, follow_symlinks=False)
-    _copy(list((saved / KEPT).iterdir()), data)
+    copy_into(list((saved / KEPT).iterdir()), data)
+    if server.program != POSTGRES:
+        return []
+    return Move(root, manifest.server, server, known).adapt(settings)
 
 
 def _create_folders(root: Path, data: Path, like: Path) -> None:

@@ -10,7 +10,7 @@ import secrets
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from . import mongodb, mysql, postgres
@@ -22,6 +22,7 @@ from .system import BackupError, run
 
 LOADER = "swarm-backup-load"
 MOUNTED = "/swarm-backup.sql"
+SCRIPTS = "/docker-entrypoint-initdb.d"
 LOAD_SECONDS = 86400
 # A log line about a failure, except one about a client that came too early. MongoDB logs JSON.
 FAILURE = re.compile(r'(?i)(\b(error|fatal|panic)\b|"s":"[EF]")(?!.*database system is)')
@@ -37,6 +38,18 @@ class Manifest:
     size: int
 
 
+@dataclass(frozen=True)
+class Start:
+    """How the container starts. `binds` and `tmpfs` are its mounts beside the volume."""
+
+    command: Sequence[str] = field(repr=False)
+    variables: Mapping[str, str] = field(repr=False)
+    entrypoint: Sequence[str] = ()
+    binds: Sequence[str] = ()
+    tmpfs: Sequence[str] = ()
+    network: str = "none"
+
+
 def remove_loader() -> None:
     docker("DELETE", f"/containers/{LOADER}?force=true&v=true")
 
@@ -47,6 +60,7 @@ class Loader:
 
     A `trial` only shows that a dump loads, so it gives way to the applications. `passwords` are
     those that the service knows. `logins`, from the dialect, replace those of the dump.
+    `examine` gets a login while the server runs with the loaded data.
     """
 
     server: Server
@@ -55,10 +69,12 @@ class Loader:
     trial: bool
     passwords: Sequence[str] = field(default=(), repr=False)
     logins: bytes | None = field(default=None, repr=False)
+    examine: Callable[[Mapping[str, str]], None] = lambda _login: None
 
-    def load(self, manifest: Manifest, folder: Path) -> None:
+    def load(self, manifest: Manifest, folder: Path) -> list[str]:
         """Let the image create a server, load the dump in `folder`, and stop the server.
 
+        Return the names of its settings, if it is a newer PostgreSQL than the dump's.
         Raises BackupError, which is a CapacityError if the node's memory is the cause.
         """
         dump = folder / dialect_of(manifest.server).FILE
@@ -66,7 +82,7 @@ class Loader:
         os.mkfifo(pipe)
         try:
             pipe.chmod(0o644)  # for the container's user; its folder is private
-            self._load(manifest, dump, pipe)
+            return self._load(manifest, dump, pipe)
         except CapacityError:
             raise
         except BackupError as error:
@@ -79,18 +95,23 @@ class Loader:
             remove_loader()
             pipe.unlink()
 
-    def _load(self, manifest: Manifest, dump: Path, pipe: Path) -> None:
+    def _load(self, manifest: Manifest, dump: Path, pipe: Path) -> list[str]:
         server = self.server
         dialect = dialect_of(server)
         own = dialect.start_variables(server, secrets.token_hex(16))
         variables = {**server.environment, **manifest.accounts, **own}
         options = [*manifest.options, *dialect.start_options(server)]
         login = dialect.load_login(variables)
-        self._start(options, variables, pipe)
+        start = Start([server.program, *options], variables, binds=[f"{pipe}:{MOUNTED}:ro"])
+        self._start(start)
         self._wait(dialect.READY, login)
         upgrade: list[str] = []
+        known: list[str] = []
         if server.program == POSTGRES:
-            script = postgres.script(dump, manifest.accounts, self.logins is not None)
+            major, known = postgres.version_and_settings(LOADER, login)
+            versions = postgres.Versions.of(dump, major)
+            known = known if versions.source < versions.target else []
+            script = postgres.script(dump, manifest.accounts, versions, self.logins is not None)
         elif server.program == MONGODB:
             script = mongodb.script(dump)
         else:
@@ -106,24 +127,34 @@ class Loader:
             with _fed(pipe, pieces):
                 command = ["sh", "-c", 'exec "$@" <"$0" >/dev/null', MOUNTED, *client]
                 output_of(LOADER, command, login, LOAD_SECONDS)
+        self.examine(login)
         self._stop()
         if upgrade:
-            self._start([*options, *upgrade], variables, pipe)
+            self._start(replace(start, command=[*start.command, *upgrade]))
             self._wait(mysql.ACCEPTS, {})
             self._stop()
+        return known
+
+    def try_start(self, start: Start) -> None:
+        """Start PostgreSQL on the loaded data, and stop it once it is ready. Raises BackupError."""
+        data = self.server.folder(self.root)
+        try:
+            self._start(start)
+            self._wait_until(lambda: postgres.is_ready(data))
+            # The container's first process may be a shell, which passes no signal on.
+            with contextlib.suppress(BackupError):
+                output_of(LOADER, ["sh", "-c", 'kill -INT "$0"', postgres.process(data)], {})
+            self._stop()
+        finally:
+            remove_loader()
 
     @contextlib.contextmanager
-    def serving(self, options: Sequence[str]) -> Iterator[None]:
-        """Run PostgreSQL on the loaded data, with its own settings. Raises BackupError."""
-        server = self.server
+    def beside(self, container: str) -> Iterator[None]:
+        """Run the image without a server, in the network of a container. Raises BackupError."""
         try:
-            # The service may mount its certificate from elsewhere.
-            self._start(
-                [*options, *postgres.start_options(server), "--ssl=off"], server.environment
-            )
-            self._wait_until(lambda: postgres.is_ready(server.folder(self.root)))
+            idle = Start([str(LOAD_SECONDS)], {}, ["sleep"], network=f"container:{container}")
+            self._start(idle, has_volume=False)
             yield
-            self._stop()
         finally:
             remove_loader()
 
@@ -140,27 +171,25 @@ class Loader:
             )
         return names[-1]
 
-    def _start(
-        self, options: Sequence[str], variables: Mapping[str, str], pipe: Path | None = None
-    ) -> None:
+    def _start(self, start: Start, has_volume: bool = True) -> None:
         server = self.server
         image = self._image()
         remove_loader()
         least = dialect_of(server).least_memory(server)
+        # The dump already has what an image's own scripts would create.
+        is_mounted = any(f":{SCRIPTS}" in one for one in start.binds)
+        tmpfs = [*start.tmpfs, *([] if is_mounted else [SCRIPTS])]
         body = {
             "Image": image,
-            "Cmd": [server.program, *options],
+            "Entrypoint": start.entrypoint or None,
+            "Cmd": start.command or None,
             "User": server.user,
-            "Env": [f"{name}={value}" for name, value in variables.items()],
+            "Env": [f"{name}={value}" for name, value in start.variables.items()],
             "Healthcheck": {"Test": ["NONE"]},
             "HostConfig": {
-                "NetworkMode": "none",
-                "Binds": [
-                    f"{self.root}:{server.target}",
-                    *([f"{pipe}:{MOUNTED}:ro"] if pipe else []),
-                ],
-                # The dump already has what an image's own scripts would create.
-                "Tmpfs": {"/docker-entrypoint-initdb.d": ""},
+                "NetworkMode": start.network,
+                "Binds": [*([f"{self.root}:{server.target}"] if has_volume else []), *start.binds],
+                "Tmpfs": dict.fromkeys(tmpfs, ""),
                 "SecurityOpt": ["label=disable"],
                 "ShmSize": 256 * 2**20,
                 "OomScoreAdj": 1000 if self.trial else 500,

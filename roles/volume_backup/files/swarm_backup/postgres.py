@@ -6,6 +6,7 @@ import contextlib
 import json
 import re
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from pathlib import Path
 
 from . import entries, giving_way, loadable
@@ -53,25 +54,29 @@ SELECT format('UPDATE pg_catalog.pg_authid SET rolpassword = %L WHERE rolname = 
   rolpassword, rolname) FROM pg_authid WHERE rolpassword IS NOT NULL
 """
 DATABASES = "SELECT json_agg(datname) FROM pg_database WHERE datallowconn"
-# A dump may change the order of inherited columns, and a new extension has other rows.
+# A dump may change the order of inherited columns, and a new extension has other rows. A load
+# computes generated columns anew, and servers before 12 have no attgenerated.
 CHECKSUMS = r"""
 SELECT format(
   $$SELECT json_build_array(%L::text, count(*),
     sum(('x' || left(md5(ROW(%s)::text), 15))::bit(60)::bigint)) FROM ONLY %s$$,
   c.oid::regclass,
-  (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attname) FROM pg_attribute
-   WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped),
+  (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attname) FROM pg_attribute a
+   WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+     AND coalesce(to_jsonb(a) ->> 'attgenerated', '') = ''),
   c.oid::regclass)
 FROM pg_class c WHERE relkind = 'r' AND relpersistence <> 't' AND c.oid >= 16384 AND NOT EXISTS (
   SELECT FROM pg_depend WHERE (classid, objid, deptype) = (c.tableoid, c.oid, 'e'))
 \gexec
 """
 SAME_TEXT = (
-    "-c search_path=pg_catalog -c extra_float_digits=0 -c timezone=UTC -c datestyle=ISO "
+    "-c search_path=pg_catalog -c extra_float_digits=0 -c timezone=UTC0 -c datestyle=ISO "
     "-c intervalstyle=postgres -c bytea_output=hex -c statement_timeout=0"
 )
 SERVERS_OWN = re.compile(
-    r"base|global|log|pg_[a-z_]+|PG_VERSION|postmaster\..*|current_logfiles|backup_.*|lost\+found"
+    r"base|global|log|PG_VERSION|postmaster\..*|current_logfiles|backup_(label|manifest).*"
+    r"|lost\+found|pg_(c?log|commit_ts|dynshmem|logical|multixact|notify|replslot|serial|snapshots"
+    r"|stat|stat_tmp|subtrans|tblspc|twophase|wal|xact|xlog)"
 )
 ROWS = re.compile(rb"COPY .* FROM stdin;$")
 # The lines that change with the data, or with every dump: sequences, large objects and keys.
@@ -79,6 +84,50 @@ VARYING = re.compile(
     rb"--(?! Dumped from)|$|\\(un)?restrict |(BEGIN|COMMIT);|.* LARGE OBJECT \d"
     rb"|SELECT pg_catalog\.(setval|lo_\w+|lowrite)\("
 )
+SETTINGS = """
+SELECT current_setting('server_version_num')::int / 10000, string_agg(lower(name), '|')
+FROM pg_settings
+"""
+_HEADER = re.compile(rb"-- Dumped (from database|by pg_dump) version (\d+)")
+_GRANTOR = re.compile(rb'^(GRANT "(?:[^"]|"")+" TO .*) GRANTED BY "(?:[^"]|"")+";$')
+# PostgreSQL 17.12 keeps an internal option for each column. The pg_dump of 18.6 takes it for a
+# user's, and its server rejects it.
+_INTERNAL_OPTION = re.compile(rb"pg_attver=\d+, |, pg_attver=\d+|(?s:^.* SET \(pg_attver=\d+\);)")
+
+
+@dataclass(frozen=True)
+class Versions:
+    """The major versions of a dump's server, of its program, and of the server that loads it."""
+
+    source: int
+    program: int
+    target: int
+
+    @classmethod
+    def of(cls, dump: Path, target: int) -> Versions:
+        found = []
+        with dump.open("rb") as file:
+            for _entry, line, is_code in entries.lines(file):
+                if is_code and (header := _HEADER.match(line)):
+                    found.append(int(header[2]))
+                if len(found) == 2:
+                    return cls(found[0], found[1], target)
+        return cls(target, target, target)
+
+    def adapted(self, line: bytes, superuser: str) -> bytes:
+        """Return the code that means to the target what a line of the dump meant to its source."""
+        if self.program < 15 <= self.target and line.startswith(b"\\connect "):
+            # The dump has only the differences from the rights that this schema once began with.
+            owner = f"ALTER SCHEMA public OWNER TO {superuser};\n".encode()
+            return line + owner + b"GRANT ALL ON SCHEMA public TO PUBLIC;\n"
+        if self.program < 16 <= self.target and line.startswith(b"GRANT "):
+            # Since 16 the grantor of a role must be its administrator, even if it is a superuser.
+            return _GRANTOR.sub(rb"\1;", line)
+        if self.program < 12 <= self.target and line == b"SET default_with_oids = true;\n":
+            return b""
+        if self.source < self.program and line.startswith(b"ALTER ") and b" SET (" in line:
+            return _INTERNAL_OPTION.sub(b"", line)
+        return line
 
 
 def is_dumpable(data: Path) -> bool:
@@ -103,6 +152,11 @@ def _lock_file(data: Path) -> list[str]:
 def address(data: Path) -> dict[str, str]:
     """Return the variables that lead a client to the server of a data directory."""
     return dict(zip(("PGPORT", "PGHOST"), _lock_file(data)[3:5]))
+
+
+def process(data: Path) -> str:
+    """Return the server's process ID in its container."""
+    return _lock_file(data)[0]
 
 
 def is_ready(data: Path) -> bool:
@@ -144,17 +198,44 @@ UPDATE pg_catalog.pg_authid SET rolpassword = NULL;
 """.encode()
 
 
+def accepts(container: str, login: Mapping[str, str]) -> bool:
+    """Return whether a client in the container can log in to every database."""
+    try:
+        for variables in _each_database(container, login).values():
+            output_of(container, [*CLIENT[:-2], "-c", "SELECT 1"], variables)
+    except BackupError:
+        return False
+    return True
+
+
+def version_and_settings(container: str, login: Mapping[str, str]) -> tuple[int, list[str]]:
+    major, *names = output_of(container, [*CLIENT, "-c", SETTINGS], login).split("|")
+    return int(major), names
+
+
+def _each_database(container: str, login: Mapping[str, str]) -> dict[str, dict[str, str]]:
+    names = json.loads(output_of(container, [*CLIENT, "-c", DATABASES], login))
+    return {name: {**login, "PGDATABASE": name} for name in names}
+
+
 def tables(container: str, login: Mapping[str, str]) -> set[tuple[str, str]]:
     """Return each table's name with its number of rows and their checksum."""
-    names = json.loads(output_of(container, [*CLIENT, "-c", DATABASES], login))
     client = ["sh", "-c", 'printf %s "$0" | "$@"', CHECKSUMS, *CLIENT[:-2]]
     result = set()
-    for name in names:
-        variables = {**login, "PGDATABASE": name, "PGOPTIONS": SAME_TEXT}
+    for name, variables in _each_database(container, {**login, "PGOPTIONS": SAME_TEXT}).items():
         for line in output_of(container, client, variables, 86400).splitlines():
             table, *rows = json.loads(line)
             result.add((f"{name}.{table}", str(rows)))
     return result
+
+
+def analyze(container: str, login: Mapping[str, str]) -> None:
+    """Give the planner its statistics. Autovacuum would do that later, and look like a client."""
+    # Each table has its own statement, because an index's function may fail for one of them.
+    script = "SELECT 'VACUUM ANALYZE ' || oid::regclass FROM pg_class WHERE relkind IN ('r', 'm')"
+    client = ["sh", "-c", 'printf "%s \\\\gexec" "$0" | "$@"', script, "psql", "-Xqw"]
+    for variables in _each_database(container, login).values():
+        output_of(container, client, variables, 86400)
 
 
 def control_file(data: Path) -> bytes:
@@ -200,7 +281,9 @@ def schema(dump: Path) -> Iterator[bytes]:
     return (line for line in without_rows(dump, ROWS, b"\n\\.\n") if not VARYING.match(line))
 
 
-def script(dump: Path, accounts: Mapping[str, str], is_copy: bool = False) -> Iterator[bytes]:
+def script(
+    dump: Path, accounts: Mapping[str, str], versions: Versions, is_copy: bool = False
+) -> Iterator[bytes]:
     """Yield a dump with the changes that let it load. A copy gets no logins of foreign servers."""
     name = accounts["POSTGRES_USER"].replace('"', '""')
     existing = f'CREATE ROLE "{name}";\n'.encode()
@@ -215,6 +298,8 @@ def script(dump: Path, accounts: Mapping[str, str], is_copy: bool = False) -> It
                 statements += steps.after()
                 statements += ["DELETE FROM pg_catalog.pg_user_mapping"] if is_copy else []
             yield from (f"{one};\n".encode() for one in statements)
-            if not (is_code and line == existing):
+            if not is_code:
                 yield line
+            elif line != existing:
+                yield versions.adapted(line, f'"{name}"')
             last = entry
