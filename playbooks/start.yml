@@ -13,6 +13,30 @@
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
+  pre_tasks:
+    - name: Undo a database's interrupted upgrade
+      vars:
+        __upgrading: >-
+          {{ preflight_host.stacks.get(__stack, {}).get('services', {}) | dict2items
+             | selectattr('value.upgrading', 'defined') | map(attribute='key') | list }}
+      when: __upgrading | length > 0
+      block:
+        - name: Lock the stack
+          monsterstack.swarm._stack_lock:
+            stack: "{{ __stack }}"
+            state: taken
+            wait: "{{ __lock_wait }}"
+
+        - name: Give the database the image for its data
+          ansible.builtin.include_tasks: tasks/database_return.yml
+          loop: "{{ __upgrading }}"
+          vars:
+            __returning: "{{ item }}"
+
+        - name: Unlock the stack
+          monsterstack.swarm._stack_lock:
+            stack: "{{ __stack }}"
+            state: released
   roles:
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"

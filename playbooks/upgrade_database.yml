@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/upgrade_database.yml -e service=db [-e stack=shop]: copies a PostgreSQL service's data into
-# the major version that the stack file names, and releases that file. If it is interrupted, run it again.
+# the major version that the stack file names, and releases that file. If it is interrupted, run it again, or start.yml.
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
   vars:
@@ -47,6 +47,18 @@
         state: taken
         wait: "{{ __lock_wait }}"
 
+    - name: Undo what an interrupted run has begun
+      ansible.builtin.include_tasks: tasks/database_return.yml
+      vars:
+        __returning: "{{ service }}"
+      when: __located.is_interrupted
+
+    - name: Find the service again under the lock
+      monsterstack.swarm._database_upgrade:
+        state: located
+        document: "{{ __compose_draft }}"
+      register: __located
+
     - name: Check the versions and the disk
       monsterstack.swarm._database_upgrade:
         state: planned
@@ -63,10 +75,11 @@
       ansible.builtin.include_tasks: tasks/database_upgrade.yml
       when: __planned.volumes | length > 0
 
-    - name: Give the service its new image
+    - name: Start the new server on a copy that an earlier run has made
       monsterstack.swarm._database_upgrade:
         state: switched
         earlier: "{{ __planned }}"
+      when: __planned.volumes | length == 0
 
     - name: Start the services
       monsterstack.swarm._volume_services:

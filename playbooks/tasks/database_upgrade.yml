@@ -1,5 +1,5 @@
 ---
-# For upgrade_database.yml. It ends with all services stopped, and the copy in the volume.
+# For upgrade_database.yml. It ends with the clients stopped and the new server responding, or else it fails.
 - name: Protect the data outside volumes
   monsterstack.swarm._container_data:
     services: "{{ __services }}"
@@ -19,41 +19,71 @@
     first: ["{{ __database }}"]
   when: __located.is_interrupted
 
-- name: Replace the data
+- name: Replace the server
   block:
     - name: Stop the clients
       monsterstack.swarm._volume_services:
         state: stopped
         services: "{{ __located.clients }}"
 
-    - name: Copy and compare
-      block:
-        - name: Load a dump into the new version, and compare all rows
-          monsterstack.swarm._volume_restore:
-            state: staged
-            volumes: "{{ __planned.volumes }}"
-          delegate_to: "{{ __node }}"
-      rescue:
-        - name: Start the clients on the old server
-          monsterstack.swarm._volume_services:
-            state: started
-            services: "{{ __located.clients }}"
-
-        - name: Report the failure
-          monsterstack.swarm.say:
-            lines: ["{{ ansible_failed_result.msg }}", The stack runs on the old version again.]
-            refuse: true
+    - name: Load a dump into the new version, try its start, and compare all rows
+      monsterstack.swarm._volume_restore:
+        state: staged
+        volumes: "{{ __planned.volumes }}"
+      delegate_to: "{{ __node }}"
 
     - name: Stop the old server
       monsterstack.swarm._volume_services:
         state: stopped
         services: ["{{ __database }}"]
 
+    - name: Record the way back
+      monsterstack.swarm._database_upgrade:
+        state: marked
+        earlier: "{{ __planned }}"
+
     - name: Move the copy in, and the old data aside
       monsterstack.swarm._volume_restore:
         state: replaced
         volumes: "{{ __planned.volumes }}"
       delegate_to: "{{ __node }}"
+
+    - name: Start the new server
+      monsterstack.swarm._database_upgrade:
+        state: switched
+        earlier: "{{ __planned }}"
+      register: __switched
+
+    - name: Wait until the new server responds
+      monsterstack.swarm._database_upgrade:
+        state: responding
+        earlier: "{{ __switched }}"
+      delegate_to: "{{ __node }}"
+      when: not ansible_check_mode
+
+    - name: Remove the way back
+      monsterstack.swarm._database_upgrade:
+        state: unmarked
+  rescue:
+    - name: Return to the old server
+      ansible.builtin.include_tasks: database_return.yml
+      vars:
+        __returning: "{{ service }}"
+
+    - name: Start the services again
+      monsterstack.swarm._volume_services:
+        state: started
+        services: "{{ __services }}"
+        first: ["{{ __database }}"]
+
+    - name: Report the failure
+      monsterstack.swarm.say:
+        lines:
+          - "{{ ansible_failed_result.msg }}"
+          - >-
+            {{ 'The stack runs on the old version again.' if __returned.has_old_data | default(true)
+               else 'Correct the cause in the stack file, and run rolling_update.yml.' }}
+        refuse: true
   always:
     - name: Remove the scratch volume
       monsterstack.swarm._volume_restore:

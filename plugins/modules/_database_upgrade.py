@@ -10,7 +10,11 @@ short_description: "[PRIVATE] Plan a PostgreSQL service's major upgrade, and swi
 description:
   - V(located) runs on a manager, and finds the service's node and the stack's other services.
   - V(planned) runs on that node. It pulls the new image, also in check mode, and checks the disk.
-  - V(switched) runs on a manager, and gives the service the new image.
+  - V(marked) writes the way back into a label of the service, on a manager.
+  - V(switched) starts the stopped service with the new image, and waits for its task, on a manager.
+  - V(responding) waits for the server in that task, on its node.
+  - V(unmarked) removes the way back, and V(found) reads it, on a manager.
+  - V(settled) gives the stopped service the image for its data, and removes the way back.
 extends_documentation_fragment:
   - monsterstack.swarm.private
   - monsterstack.swarm.engine
@@ -18,7 +22,7 @@ options:
   state:
     description: The step.
     type: str
-    choices: [located, planned, switched]
+    choices: [located, planned, marked, switched, responding, unmarked, found, settled]
     required: true
   stack:
     description: The stack.
@@ -48,7 +52,9 @@ options:
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import time
-from dataclasses import asdict
+from dataclasses import asdict, replace
+from functools import partial
+from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -64,11 +70,14 @@ from ..module_utils.model.api import Api
 from ..module_utils.model.references import parse_reference
 from ..module_utils.stackfile import compose, compose_mounts, mounts
 from ..module_utils.stackfile.compose_values import ComposeError
-from ..module_utils.volumes import data_folders, database_upgrade, folders
-from ..module_utils.volumes.database_upgrade import UpgradeError, Wanted
+from ..module_utils.volumes import data_folders, database_start, database_upgrade, folders
+from ..module_utils.volumes.database_upgrade import Launch, UpgradeError, WayBack
 
-# The places of PG_VERSION in a volume, for the layouts of the official images.
-VERSION_FILES = ("PG_VERSION", "*/PG_VERSION", "*/docker/PG_VERSION")
+STATES = ("located", "planned", "marked", "switched", "responding", "unmarked", "found", "settled")
+
+
+def hostname(engine: Engine, node: str) -> str:
+    return str(engine.get(f"/nodes/{node}")["Description"]["Hostname"])
 
 
 def locate(engine: Engine, params: Api) -> dict[str, Any]:
@@ -78,87 +87,138 @@ def locate(engine: Engine, params: Api) -> dict[str, Any]:
     running = next((one for one in services if one["Spec"]["Name"] == name), None)
     if not (running and short in parsed.services):
         raise UpgradeError(f"it must be in the stack file, and be deployed in {stack}.")
-    if len(nodes := restores.nodes_of(running, tasks)) != 1:
+    spec, way = running["Spec"], WayBack.of(running["Spec"])
+    if len(nodes := [way.node] if way else restores.nodes_of(running, tasks)) != 1:
         raise UpgradeError("it must run on exactly one node. If it is stopped, run start.yml.")
     service = parsed.services[short]
     own = compose_mounts.of_service(stack, parsed, service)
     volumes = {mounts.normal(one.target): one.name for one in own if one.kind == "volume"}
-    pgdata = service.environment.get("PGDATA", "")
-    active = restores.active(services, tasks).get(stack, {})
+    active, old = restores.active(services, tasks).get(stack, {}), Launch.of_spec(spec)
     return {
-        "hostname": engine.get(f"/nodes/{nodes[0]}")["Description"]["Hostname"],
-        "wanted": asdict(Wanted(name, service.image, volumes, pgdata)),
-        "volumes": [mount.name for mount in mounts.of_spec(stopped.started(running["Spec"]))],
+        "node": nodes[0],
+        "hostname": hostname(engine, nodes[0]),
+        "old": asdict(old),
+        "new": asdict(Launch.of_file(service, params["document"]["services"][short], volumes)),
+        "paths": {one: database_upgrade.kept_paths(spec, one) for one in old.volumes.values()},
         "clients": sorted(active.keys() - {name}),
-        "is_interrupted": any(active.values()),
+        "is_interrupted": bool(way) or any(active.values()),
     }
+
+
+def version_in(folder: Path) -> str:
+    file = folder / "PG_VERSION"
+    return file.read_text("ascii").strip() if file.is_file() else ""
 
 
 def plan(engine: Engine, located: Api, logins: list[Api]) -> dict[str, Any]:
-    wanted = Wanted(**located["wanted"])
+    present, wanted = Launch(**located["old"]), Launch(**located["new"])
     progress.event(f"pulling {wanted.image}")
     pull_image(engine, wanted.image, logins)
-    image = engine.get(f"/images/{wanted.image}/json")
-    environment = dict(text.partition("=")[::2] for text in image["Config"].get("Env") or ())
-    target = database_upgrade.target_of(wanted, environment, located["volumes"])
+    if not engine.find(f"/images/{present.image}/json"):
+        pull_image(engine, present.image, logins)
+    image, old_image = (engine.get(f"/images/{one.image}/json") for one in (wanted, present))
+    volumes = list(present.volumes.values())
+    new = database_upgrade.place_of(wanted, database_upgrade.variables(image["Config"]), volumes)
+    environment = database_upgrade.variables(old_image["Config"])
+    served = database_upgrade.folder_in(new.volume, present, environment)
     reference = parse_reference(wanted.image)
     digests = [one.partition("@")[2] for one in image.get("RepoDigests") or ()]
     pinned = str(reference._replace(digest=reference.digest or next(iter(digests), "")))
-    switch = {"image": pinned, "volume": target.volume, "target": target.target}
-    result = {"switch": {**switch, "pgdata": wanted.pgdata}, "volumes": []}
-    volume = engine.get(f"/volumes/{target.volume}")
-    with data_folders.opened(volume) as root:
-        files = [file for pattern in VERSION_FILES for file in root.glob(pattern)]
-        old = database_upgrade.old_version(
-            target, [file.read_text("ascii").strip() for file in files]
-        )
-        if not old:
-            return {
-                **result,
-                "lines": [f"{target.volume} has the data of {target.version} already."],
-            }
+    launch = replace(wanted, image=pinned, volumes={new.target: new.volume})
+    result = {"launch": asdict(launch), "node": located["node"], "inner": new.inner, "volumes": []}
+    with data_folders.opened(engine.get(f"/volumes/{new.volume}")) as root:
+        stored = version_in(root / served), version_in(root / new.inner)
+        if not (old := database_upgrade.old_version(new, *stored)):
+            return {**result, "lines": [f"{new.volume} has the data of {new.version} already."]}
         data_folders.need_space(2 * folders.size_of(root), root, "the dump with the new database")
-    aside = f"{target.volume}.before.{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
-    upgrade = {"image": wanted.image, "target": target.target, "data": target.data}
-    entry = {
-        "name": target.volume,
-        "source": str(target.version),
-        "aside": aside,
-        "upgrade": upgrade,
+    aside = f"{new.volume}.before.{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
+    paths = located["paths"][new.volume]
+    upgrade = {
+        "image": wanted.image,
+        "target": new.target,
+        "data": new.data,
+        "entrypoint": wanted.entrypoint,
+        "command": wanted.command,
+        "mounts": [path for path in paths["mounts"] if path != new.target],
+        "files": paths["files"],
     }
-    line = (
-        f"{target.volume} is copied from {old} to {target.version}. The old data stays in {aside}."
-    )
+    entry = {"name": new.volume, "source": str(new.version), "aside": aside, "upgrade": upgrade}
+    entry["old"] = {"folder": served, "version": stored[0]}
+    line = f"{new.volume} is copied from {old} to {new.version}. The old data stays in {aside}."
     return {**result, "volumes": [entry], "lines": [line]}
 
 
 def switch(engine: Engine, name: str, planned: Api, dry: bool) -> dict[str, Any]:
     """A service that runs has been switched by an earlier run."""
+    path, launch = f"/services/{name}", Launch(**planned["launch"])
+    service = engine.get(path)
+    is_due = restores.is_paused(service) and stopped.is_stopped(service["Spec"])
+    if dry or not is_due:
+        return {"changed": is_due, "container": ""}
+    earlier = [task["ID"] for task in database_start.tasks_of(engine, name)]
+    nodes = [node["ID"] for node in engine.get("/nodes")]
+    update(
+        engine, path, lambda spec: restores.resumed(database_upgrade.switched(spec, launch), nodes)
+    )
+    progress.event(f"starting {name} in its new version")
+    container = database_start.container_of(engine, name, earlier)
+    return {
+        "changed": True,
+        "container": container,
+        "launch": planned["launch"],
+        "inner": planned["inner"],
+    }
+
+
+def await_server(engine: Engine, switched: Api) -> None:
+    (volume,) = switched["launch"]["volumes"].values()
+    with data_folders.opened(engine.get(f"/volumes/{volume}")) as root:
+        database_start.await_server(engine, switched["container"], root / switched["inner"])
+
+
+def way_back(engine: Engine, name: str) -> dict[str, Any]:
+    if not (way := WayBack.of(engine.get(f"/services/{name}")["Spec"])):
+        return {"volumes": []}
+    return {"volumes": [way.volume], "hostname": hostname(engine, way.node)}
+
+
+def relabel(engine: Engine, name: str, state: str, earlier: Api, dry: bool) -> dict[str, Any]:
     path = f"/services/{name}"
-    is_due = restores.is_paused(engine.get(path))
-    if is_due and not dry:
-        update(engine, path, lambda spec: database_upgrade.switched(spec, **planned["switch"]))
-    return {"changed": is_due}
+    if state == "marked":
+        node, (volume,), new = earlier["node"], earlier["volumes"], Launch(**earlier["launch"])
+        wanted = partial(database_upgrade.marked, node=node, volume=volume, new=new)
+    elif state == "settled":
+        wanted = partial(database_upgrade.settled, has_old_data=earlier["has_old_data"])
+    else:
+        wanted = partial(database_upgrade.unmarked)
+    spec = engine.get(path)["Spec"]
+    if not dry:
+        update(engine, path, wanted)
+    return {"changed": wanted(spec) != spec}
 
 
 def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     params = module.params
-    if params["state"] == "located":
-        return locate(engine, params)
-    if params["state"] == "planned":
-        return plan(engine, params["earlier"], params["logins"])
+    state, earlier = params["state"], params["earlier"]
     name = f"{params['stack']}_{params['service']}"
-    return switch(engine, name, params["earlier"], module.check_mode)
+    if state == "located":
+        return locate(engine, params)
+    if state == "planned":
+        return plan(engine, earlier, params["logins"])
+    if state == "switched":
+        return switch(engine, name, earlier, module.check_mode)
+    if state == "responding":
+        await_server(engine, earlier)
+        return {}
+    if state == "found":
+        return way_back(engine, name)
+    return relabel(engine, name, state, earlier, module.check_mode)
 
 
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
-            "state": {
-                "type": "str",
-                "choices": ["located", "planned", "switched"],
-                "required": True,
-            },
+            "state": {"type": "str", "choices": list(STATES), "required": True},
             "stack": {"type": "str", "required": True},
             "service": {"type": "str", "required": True},
             "document": {"type": "dict"},

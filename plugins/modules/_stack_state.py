@@ -64,6 +64,12 @@ def run(module: AnsibleModule, engine: Engine) -> None:
     )
     if not services:
         raise ServiceError(f"the stack {stack} has no services.")
+    is_unsettled = any(stopped.is_upgrading(one["Spec"]) for one in services.values())
+    if is_unsettled and not (stops or module.check_mode):
+        raise ServiceError(
+            "a database's upgrade was interrupted. Run: "
+            f"ansible-playbook playbooks/start.yml -e stack={stack}"
+        )
     lines: list[str] = []
     changed: dict[str, str] = {}
     # Wait for already stopped services too: an interrupted run may have left writing containers.

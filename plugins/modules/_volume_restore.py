@@ -21,10 +21,11 @@ options:
       - V(found) describes all volumes of the node.
       - V(staged) fills the scratch volumes.
       - V(replaced) moves the present data aside and the staged data in. No container may use it.
+      - V(returned) undoes V(replaced) for an upgrade, unless the new server has accepted a write.
       - V(discarded) removes the scratch volumes and the tar files.
-      - V(filled) does these three for one volume after the other, where no service has to stop.
+      - V(filled) stages, replaces and discards each volume in turn, where no service has to stop.
     type: str
-    choices: [found, staged, replaced, discarded, filled]
+    choices: [found, staged, replaced, returned, discarded, filled]
     required: true
   volumes:
     description: The volumes to restore on this node.
@@ -52,7 +53,10 @@ options:
         type: bool
         default: false
       upgrade:
-        description: The data is the running PostgreSQL's, for this C(image), C(target) and C(data).
+        description: The data is the running PostgreSQL's, for this NewVersion of upgrade.py.
+        type: dict
+      old:
+        description: The C(folder) in the volume and the C(version) of the data before an upgrade.
         type: dict
       aside:
         description: The new volume that gets the present data.
@@ -100,6 +104,10 @@ node_id:
   description: The node's ID. Its name in the swarm is C(hostname).
   returned: with V(found)
   type: str
+has_old_data:
+  description: Whether the volume has the data from before the upgrade.
+  returned: with V(returned)
+  type: bool
 network:
   description: The source of each mounted network file system, by its mount point.
   returned: with V(found)
@@ -114,7 +122,7 @@ import shutil
 import tarfile
 import tempfile
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -127,7 +135,7 @@ from ..module_utils.engine import commands, progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
 from ..module_utils.model.api import Api
 from ..module_utils.stackfile import mounts
-from ..module_utils.volumes import folders, import_source, saved_copies
+from ..module_utils.volumes import folders, import_source, postgres_writes, saved_copies
 from ..module_utils.volumes.data_folders import (
     MARK,
     STORAGE_SECONDS,
@@ -140,6 +148,8 @@ from ..module_utils.volumes.data_folders import (
 
 SERVICE = "com.docker.swarm.service.name"
 SCRATCH = ".restoring"  # the suffix of a scratch volume's name
+# These lie beside the data that is set aside. The first says that its copy is complete.
+WHOLE, EARLIER_MARK = "whole", "earlier-mark.json"
 MOUNTS = Path("/proc/self/mounts")
 # The arguments of find that match sockets, pipes and devices.
 SPECIAL = ("(", "-type", "s", "-o", "-type", "p", "-o", "-type", "b", "-o", "-type", "c", ")")
@@ -251,7 +261,10 @@ def stage(engine: Engine, wanted: Api, tar_folder: Path, program: str = "") -> N
         archive_dumps.unpack(program, name, file, fetched)
         fetched.rename(root)
     else:
-        Path(fetch(engine, wanted, fetched, program).rstrip("\n")).rename(root)
+        *notes, path_of_data = fetch(engine, wanted, fetched, program).splitlines()
+        for note in notes:
+            progress.event(f"{name}: {note}")
+        Path(path_of_data).rename(root)
     command("sync", "-f", str(root))
     if path:
         check_target(root, path)
@@ -321,8 +334,11 @@ def side_files(root: Path, target: Path) -> list[Path]:
     return [one for suffix in suffixes if (one := Path(f"{target}{suffix}")).is_file()]
 
 
-def exchange(root: Path, target: Path, aside: Path) -> None:
-    """Copies `target` into the folder `aside`, and `root` over it. A failure undoes that."""
+def exchange(root: Path, target: Path, aside: Path, whole: Path | None = None) -> None:
+    """Copies `target` into the folder `aside`, and `root` over it. A failure undoes that.
+
+    The file `whole` is created between the two.
+    """
     if not target.exists():
         (target if root.is_dir() else target.parent).mkdir(parents=True, exist_ok=True)
     kept = aside if target.is_dir() else aside / target.name
@@ -330,6 +346,9 @@ def exchange(root: Path, target: Path, aside: Path) -> None:
         copy_over(target, kept)
     for one in (stale := side_files(root, target)):
         copy_over(one, aside / one.name)
+    if whole:
+        whole.touch()
+        command("sync", "-f", str(whole))
     try:
         copy_over(root, target)
     except BackupError:
@@ -367,6 +386,9 @@ def replace(engine: Engine, wanted: Api) -> None:
     unfinished = node_program.state_file("restoring", name)  # no backup is taken of half a restore
     for file in (unfinished, mark):
         file.parent.mkdir(parents=True, exist_ok=True)
+    writes = postgres_writes.fingerprint(new_folder(root, wanted)) if wanted.get("upgrade") else ""
+    if writes and mark.exists():
+        shutil.copy(mark, aside.parent / EARLIER_MARK)
     unfinished.touch()
     mark.unlink(missing_ok=True)
     if volume is None:
@@ -377,14 +399,75 @@ def replace(engine: Engine, wanted: Api) -> None:
         root.rename(data)
     else:
         with opened(volume) as folder:
-            exchange(root, folder, aside)
+            exchange(root, folder, aside, aside.parent / WHOLE)
     restored = {"name": name, "source": wanted["source"], "time": time.time()}
+    restored |= {"writes": writes} if writes else {}
     mark.write_text(json.dumps({**restored, "is_copy": wanted.get("is_copy", False)}))
     unfinished.unlink()
     command("sync", "-f", str(mark))
     is_saved_copy = volume and saved_copies.LABEL in (volume.get("Labels") or {})
     if (wanted.get("imported") or is_saved_copy) and not any(aside.iterdir()):
         engine.delete(f"/volumes/{wanted['aside']}")
+
+
+def new_folder(root: Path, wanted: Api) -> Path:
+    """Return the data directory of an upgrade's new server, in a copy of its volume."""
+    return Path(root, os.path.relpath(wanted["upgrade"]["data"], wanted["upgrade"]["target"]))
+
+
+def is_unwritten(wanted: Api, root: Path, mark: Path) -> bool:
+    """Return whether an upgrade's new data is known to be as it was moved in."""
+    data, new = new_folder(root, wanted), wanted["upgrade"]
+    staged = json.loads(mark.read_text("utf-8")).get("writes") if mark.exists() else None
+    if staged and data.exists() and not postgres_writes.is_shut_down(data):
+        user = f"--user={data.stat().st_uid}:{data.stat().st_gid}"
+        container = (user, "--network=none", f"--volume={wanted['name']}:{new['target']}")
+        server = ("--entrypoint=postgres", new["image"], "--single", "-D", new["data"])
+        commands.run(["docker", "run", "--rm", *container, *server, *postgres_writes.RECOVERY])
+    return bool(staged) and postgres_writes.fingerprint(data) == staged
+
+
+def take_back(engine: Engine, wanted: Api) -> None:
+    """Give a volume its data from before an upgrade, unless that would discard a write.
+
+    An interruption of the upgrade's exchange, or of this function, loses nothing.
+    """
+    name = wanted["name"]
+    remove_scratch(engine, name)  # the interrupted run may still be waiting to move it in
+    if not (found_aside := engine.find(f"/volumes/{wanted['aside']}")):
+        return
+    if users := users_of(engine, name):
+        raise BackupError(f"{users[0]} still uses it, so it is unchanged.")
+    volume, aside = engine.get(f"/volumes/{name}"), Path(found_aside["Mountpoint"])
+    data, unfinished = Path(volume["Mountpoint"]), node_program.state_file("restoring", name)
+    mark, whole = data.parent / MARK, aside.parent / WHOLE
+    if is_plain(volume):
+        data.mkdir(exist_ok=True)
+        aside.mkdir(exist_ok=True)
+    if any(aside.iterdir()) if is_plain(volume) else whole.exists():
+        with opened(volume) as root:
+            if not (unfinished.exists() or is_unwritten(wanted, root, mark)):
+                return
+            unfinished.touch()
+            mark.unlink(missing_ok=True)
+            if is_plain(volume):
+                shutil.rmtree(data)
+                aside.rename(data)
+                aside.mkdir()
+            else:
+                copy_over(aside, root)
+                whole.unlink()
+    if (earlier := aside.parent / EARLIER_MARK).exists():
+        shutil.copy(earlier, mark)
+    unfinished.unlink(missing_ok=True)
+    command("sync", "-f", str(data))
+    engine.delete(f"/volumes/{wanted['aside']}")
+
+
+def has_old_data(engine: Engine, wanted: Api) -> bool:
+    with opened(engine.get(f"/volumes/{wanted['name']}")) as root:
+        file = root / wanted["old"]["folder"] / "PG_VERSION"
+        return bool(file.is_file() and file.read_text("ascii").strip() == wanted["old"]["version"])
 
 
 def fill(engine: Engine, wanted: Api, tar_folder: Path) -> None:
@@ -397,7 +480,7 @@ def fill(engine: Engine, wanted: Api, tar_folder: Path) -> None:
             return
         try:
             stage(engine, wanted, tar_folder)
-            replace_alone(engine, wanted)
+            alone(replace, engine, wanted)
         finally:
             remove_scratch(engine, name)
         aside = engine.find(f"/volumes/{wanted['aside']}")
@@ -405,11 +488,11 @@ def fill(engine: Engine, wanted: Api, tar_folder: Path) -> None:
             engine.delete(f"/volumes/{wanted['aside']}")
 
 
-def replace_alone(engine: Engine, wanted: Api) -> None:
-    """Replace a volume's data while no backup runs."""
+def alone(change: Callable[[Engine, Api], None], engine: Engine, wanted: Api) -> None:
+    """Change a volume's data while no backup runs."""
     with node_program.LOCK.open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        replace(engine, wanted)
+        change(engine, wanted)
 
 
 def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
@@ -429,7 +512,9 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
                 stage(engine, wanted, folder, module.params["program"])
             elif state == "replaced":
                 progress.event(f"moving the new data into {wanted['name']}")
-                replace_alone(engine, wanted)
+                alone(replace, engine, wanted)
+            elif state == "returned":
+                alone(take_back, engine, wanted)
             elif state == "filled":
                 progress.event(f"restoring {wanted['name']}")
                 fill(engine, wanted, folder)
@@ -453,6 +538,9 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             else bound_folder(engine.find(f"/volumes/{name}") or {})
         ):
             commands.run(["timeout", "-s", "KILL", STORAGE_SECONDS, "ls", shared])
+    if state == "returned":
+        is_old = module.check_mode or all(has_old_data(engine, one) for one in volumes)
+        return {"changed": True, "has_old_data": is_old}
     return {"changed": state in ("replaced", "filled") and bool(volumes)}
 
 
@@ -461,7 +549,7 @@ def main() -> None:
         argument_spec={
             "state": {
                 "type": "str",
-                "choices": ["found", "staged", "replaced", "discarded", "filled"],
+                "choices": ["found", "staged", "replaced", "returned", "discarded", "filled"],
                 "required": True,
             },
             "volumes": {
@@ -475,6 +563,7 @@ def main() -> None:
                     "imported": {"type": "str"},
                     "is_copy": {"type": "bool", "default": False},
                     "upgrade": {"type": "dict"},
+                    "old": {"type": "dict"},
                     "aside": {"type": "str", "required": True},
                     "create": {"type": "dict"},
                     "restored": {"type": "float"},

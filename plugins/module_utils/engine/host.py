@@ -128,6 +128,7 @@ def summarise_services(services: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
     names the writable local volumes. `stopped` means that stop.yml removed the tasks, and
     `under_way` that the last update may still roll back. `spec_sha256` is the hash of the Spec as
     JSON with sorted keys. `plain_volumes` are in the engine's own folder, writable or not.
+    Only a database in the middle of a major upgrade has the key `upgrading`.
     """
     stacks: dict[str, Any] = {}
     for service in services:
@@ -168,6 +169,7 @@ def summarise_services(services: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
             "plain_volumes": sorted(one.name for one in mounts.of_spec(spec) if one.is_plain),
             "may_end": kind.endswith("Job") or restart.get("Condition", "any") != "any",
             "stopped": stopped.is_stopped(spec),
+            **({"upgrading": True} if stopped.is_upgrading(spec) else {}),
             "under_way": (service.get("UpdateStatus") or {}).get("State") in objects.UNDER_WAY,
             "spec_sha256": hashlib.sha256(json.dumps(spec, sort_keys=True).encode()).hexdigest(),
         }

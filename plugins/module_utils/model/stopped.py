@@ -19,6 +19,7 @@ LABEL = "monsterstack.swarm.stopped"
 NOWHERE = "node.id == stopped"
 HALTED = "node.id == volume-keep"  # see release/halt.py
 RESTORING = "monsterstack.swarm.restoring"  # see backup/restores.py
+UPGRADING = "monsterstack.swarm.upgrading"  # see volumes/database_upgrade.py
 COPIED = "monsterstack.swarm.copied"
 
 
@@ -30,6 +31,11 @@ def is_stopped(spec: Spec) -> bool:
 def is_halted(spec: Spec) -> bool:
     """Whether the service waits for a copy of its containers' data."""
     return HALTED in constraints(spec)
+
+
+def is_upgrading(spec: Spec) -> bool:
+    """Whether the service's image and its data may be of different major versions."""
+    return UPGRADING in (spec.get("Labels") or {})
 
 
 def copied(spec: Spec) -> str:

@@ -1,14 +1,24 @@
 """An upgrade finds the volume and the versions, and no rollback returns to the old server."""
 
+from types import SimpleNamespace
+
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import restores
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import data_images
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stopped
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose
+from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import database_start
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.database_upgrade import (
+    Launch,
     UpgradeError,
-    Wanted,
+    folder_in,
+    kept_paths,
+    marked,
     old_version,
+    place_of,
+    settled,
     switched,
-    target_of,
 )
 
 HOME, DATA = "/var/lib/postgresql", "/var/lib/postgresql/data"
@@ -16,8 +26,8 @@ IMAGE = {"PG_MAJOR": "18", "PGDATA": f"{HOME}/18/docker"}
 
 
 def target(volumes, pgdata="", image=None):
-    wanted = Wanted("shop_db", "mirror/db:new", volumes, pgdata)
-    return target_of(wanted, IMAGE if image is None else image, ["shop_db"])
+    wanted = Launch("mirror/db:new", volumes, pgdata)
+    return place_of(wanted, IMAGE if image is None else image, ["shop_db"])
 
 
 def test_the_data_goes_into_the_volume_that_the_service_has():
@@ -37,27 +47,108 @@ def test_a_file_that_would_miss_the_copy_is_rejected(volumes, image):
 
 @pytest.mark.parametrize(
     ("stored", "expected"),
-    [(["17"], "17"), (["9.6"], "9.6"), (["17", "18"], "17"), (["18"], None)],
-    ids=["17", "9.6", "an empty 18 beside it", "copied already"],
+    [
+        (["17", ""], "17"),
+        (["9.6", ""], "9.6"),
+        (["17", "18"], "17"),
+        (["18", "18"], None),
+        (["", "18"], None),
+    ],
+    ids=["17", "9.6", "an empty 18 beside it", "upgraded already", "copied already"],
 )
 def test_the_files_tell_whether_a_copy_is_due(stored, expected):
-    old = old_version(target({HOME: "shop_db"}), stored)
+    old = old_version(target({HOME: "shop_db"}), *stored)
     assert (old and old.number) == expected
 
 
-@pytest.mark.parametrize("stored", [[], ["19"]])
-def test_a_downgrade_and_an_empty_volume_are_rejected(stored):
+@pytest.mark.parametrize("stored", [["", ""], ["19", ""], ["18", ""], ["", "17"]])
+def test_a_downgrade_a_move_and_an_empty_volume_are_rejected(stored):
     with pytest.raises(UpgradeError, match="no upgrade"):
-        old_version(target({HOME: "shop_db"}), stored)
+        old_version(target({HOME: "shop_db"}), *stored)
 
 
-def test_the_switch_changes_the_image_the_mount_and_the_data_directory():
-    mounts = [{"Source": "shop_db", "Target": DATA}, {"Source": "/etc/x", "Target": "/x"}]
-    container = {"Image": "postgres:17", "Mounts": mounts, "Env": ["A=1", f"PGDATA={DATA}"]}
-    spec = {"Labels": {}, "TaskTemplate": {"ContainerSpec": container}}
-    result = switched(spec, "postgres:18", "shop_db", HOME, "")["TaskTemplate"]["ContainerSpec"]
-    moved = [{"Source": "shop_db", "Target": HOME}, mounts[1]]
-    assert result == {"Image": "postgres:18", "Mounts": moved, "Env": ["A=1"]}
+def old_spec():
+    container = {
+        "Image": "postgres:17@sha256:1",
+        "Args": ["-c", "wal_keep_segments=8"],
+        "Mounts": [
+            {"Type": "volume", "Source": "shop_db", "Target": DATA},
+            {"Type": "bind", "Source": "/etc/x", "Target": "/x"},
+            {"Type": "volume", "Source": "shop_home", "Target": HOME},
+        ],
+        "Env": ["A=1", f"PGDATA={DATA}/own"],
+        "Healthcheck": {"Test": ["CMD", "old"], "Retries": 5},
+        "Secrets": [{"File": {"Name": "key"}}, {"File": {"Name": "/etc/key"}}],
+        "Configs": [{"File": {"Name": "my.conf"}}],
+    }
+    labels = {"com.docker.stack.image": "postgres:17"}
+    mode = {"Replicated": {"Replicas": 1}}
+    return {"Labels": labels, "Mode": mode, "TaskTemplate": {"ContainerSpec": container}}
+
+
+def new_launch(**body):
+    document = {"services": {"db": {"image": "postgres:18", **body}}}
+    service = compose.parse(document).services["db"]
+    return Launch.of_file(service, document["services"]["db"], {HOME: "shop_db"})
+
+
+def test_the_running_service_tells_where_its_data_and_its_files_are():
+    assert folder_in("shop_db", Launch.of_spec(old_spec()), IMAGE) == "own"
+    assert kept_paths(old_spec(), "shop_db") == {
+        "files": ["/run/secrets/key", "/etc/key", "/my.conf"],
+        "mounts": ["/x", HOME],
+    }
+
+
+def test_the_switch_takes_the_image_the_mount_and_the_commands_from_the_file():
+    launch = new_launch(command="postgres -c 'a=$$b c'", healthcheck={"test": "new $$USER"})
+    old = old_spec()["TaskTemplate"]["ContainerSpec"]
+    assert switched(old_spec(), launch)["TaskTemplate"]["ContainerSpec"] == old | {
+        "Image": "postgres:18",
+        "Args": ["postgres", "-c", "a=$b c"],
+        "Mounts": [{"Type": "volume", "Source": "shop_db", "Target": HOME}, old["Mounts"][1]],
+        "Env": ["A=1"],
+        "Healthcheck": {"Test": ["CMD-SHELL", "new $USER"], "Retries": 5},
+    }
+    assert new_launch(healthcheck={"disable": True}).test == ["NONE"]
+
+
+@pytest.mark.parametrize("was_switched", [False, True])
+def test_the_way_back_gives_the_old_spec_on_the_old_node(was_switched):
+    launch = new_launch(entrypoint=["own"])
+    spec = marked(restores.paused(old_spec(), ["m1"]), "m1", {"name": "shop_db"}, launch)
+    if was_switched:  # a server that keeps failing has no task when it is stopped
+        spec = restores.paused(restores.resumed(switched(spec, launch), ["m1"]), [])
+    assert stopped.is_upgrading(spec)
+    assert settled(spec, has_old_data=True) == restores.paused(old_spec(), ["m1"])
+
+
+def test_a_server_that_keeps_its_new_data_keeps_its_new_image():
+    spec = marked(restores.paused(old_spec(), ["m1"]), "m1", {"name": "shop_db"}, new_launch())
+    result = settled(switched(spec, new_launch()), has_old_data=False)
+    assert result == switched(restores.paused(old_spec(), ["m1"]), new_launch())
+
+
+def task(name, state):
+    return {"ID": name, "Status": {"State": state, "ContainerStatus": {"ContainerID": name}}}
+
+
+def test_only_the_new_versions_tasks_decide_whether_it_has_started():
+    tasks = [task("old", "failed"), task("new", "running")]
+    engine = SimpleNamespace(get=lambda *_path, **_query: tasks, raw=lambda *_words, **_more: b"")
+    assert database_start.container_of(engine, "shop_db", ["old"]) == "new"
+    with pytest.raises(UpgradeError, match="does not start"):
+        database_start.container_of(engine, "shop_db", [])
+
+
+def test_the_lock_file_of_a_killed_server_is_no_response(tmp_path):
+    (tmp_path / "postmaster.pid").write_text("\n" * 7 + "ready   \n")
+    container = {"Id": "new", "Config": {}, "State": {"Running": True}}
+    engine = SimpleNamespace(find=lambda _path: container, raw=lambda *_words, **_more: b"")
+    database_start.await_server(engine, "new", tmp_path)
+    container["State"]["Running"] = False
+    with pytest.raises(UpgradeError, match="has exited"):
+        database_start.await_server(engine, "new", tmp_path)
 
 
 @pytest.mark.parametrize(
