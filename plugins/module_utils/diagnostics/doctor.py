@@ -85,7 +85,7 @@ def diagnose(case: Case, skip: Collection[str] = ()) -> list[Finding]:
         *named("backup-status", backups.check_nodes(facts)),
         *named("backup-status", backups.check_unprotected(facts, specs, case.declines_backups)),
         *named("container-data", case.container_data),
-        *doctor_copies.findings(facts),
+        *named("container-data", doctor_copies.findings(facts)),
         *named("scheduled-jobs", scheduled_jobs.findings_of(case.status.get("jobs") or [])),
         *named("scheduled-jobs", scheduled_jobs.check_timers(facts)),
         *named("image-support", support.check_images(case.status.get("services") or [], case.now)),
