@@ -13,3 +13,6 @@ bugfixes:
   - >-
     PostgreSQL - a backup left out a user's files in the data directory if their names were like ``backup_1.sql`` or
     ``pg_dumps``.
+  - >-
+    The stack ``postgres`` opens its databases again by itself after an interrupted major upgrade. The running members
+    need this version's image for that, so release a new tag of the stack before the upgrade.

@@ -21,7 +21,7 @@ SPEC: dict[str, Any] = {
 WITH_COPY: dict[str, Any] = {"stack_timeout": 86400, "postgres_is_upgrade": True}
 FAILED = (
     "The upgrade has failed, as above. No data is lost. Correct the cause, and run this command "
-    "again: the databases may be closed until then."
+    "again. Until then, doctor.yml shows whether the databases are still closed."
 )
 
 

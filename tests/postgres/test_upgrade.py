@@ -84,15 +84,39 @@ def test_a_stopped_or_failed_copy_opens_the_old_databases(stack, newer):
     assert stack.errors() == set()
 
 
-def test_a_repeated_upgrade_keeps_every_row_and_the_old_files(stack, newer):
-    before, names = contents(stack), stack.member.admin("status")["status"]["database_names"]
-    with stack.losing_nothing("an interrupted upgrade"):
+def is_open(stack):
+    return stack.psql(secrets_of("shop")["main_url"], "SELECT").returncode == 0
+
+
+def test_the_primary_opens_the_databases_of_a_killed_job(stack, newer):
+    with stack.losing_nothing("a killed upgrade"):
         killed = job(stack, newer, "upgrade")
         until(lambda: "rows are equal" in killed.log.read_text() or not killed.running, pause=0.1)
         assert killed.running, killed.log.read_text()
+        assert not is_open(stack)
         stack.swarm.stop([killed], signal.SIGKILL)
+        until(lambda: is_open(stack), 60)
+    assert stack.errors() == set()
+
+
+def test_no_member_takes_a_copy_that_has_waited_too_long(stack, newer):
+    def in_python(task, code):
+        return task.output("env", "-C", "/srv", "python3", "-c", f"from pgcluster import {code}")
+
+    with stack.losing_nothing("an upgrade without a switch"):
+        task = job(stack, newer, "upgrade")
+        assert task.process.wait(300) == 0, task.log.read_text()
+        primary, watch = stack.members[stack.primary], "r.Watch().run_due()"
+        in_python(primary, f"upgrade_return as r; {watch}")
         assert stack.errors() == {"postgres-primary"}
-        assert stack.psql(secrets_of("shop")["main_url"], "SELECT").returncode
+        in_python(primary, f"upgrade_return as r; r.SWITCH_SECONDS = -1; {watch}")
+        assert is_open(stack)
+    assert in_python(primary, "upgrade_switch as s; print(s.recorded())").strip() == "None"
+
+
+def test_a_repeated_upgrade_keeps_every_row_and_the_old_files(stack, newer):
+    before, names = contents(stack), stack.member.admin("status")["status"]["database_names"]
+    with stack.losing_nothing("a repeated upgrade"):
         task = job(stack, newer, "upgrade")
         assert task.process.wait(300) == 0, task.log.read_text()
         assert contents(stack) == before

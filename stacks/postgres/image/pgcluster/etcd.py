@@ -11,6 +11,7 @@ import secrets
 import socket
 import subprocess
 import time
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, NoReturn
 
@@ -83,9 +84,12 @@ def voters() -> list[Peer]:
     return [peer for peer in quorum()[1] if not peer.learner]
 
 
+def _encoded(**texts: str) -> dict[str, str]:
+    return {name: base64.b64encode(text.encode()).decode() for name, text in texts.items()}
+
+
 def _on_keys(operation: str, **texts: str) -> Any:
-    body = {name: base64.b64encode(text.encode()).decode() for name, text in texts.items()}
-    return _post(quorum()[0], f"kv/{operation}", **body)
+    return _post(quorum()[0], f"kv/{operation}", **_encoded(**texts))
 
 
 def value(key: str) -> str | None:
@@ -95,6 +99,13 @@ def value(key: str) -> str | None:
 
 def put(key: str, text: str) -> None:
     _on_keys("put", key=key, value=text)
+
+
+def put_if(expected: Mapping[str, str], key: str, text: str) -> bool:
+    """Write a key only if these keys have these values, in one step. Return whether they do."""
+    compare = [{"target": "VALUE", **_encoded(key=k, value=v)} for k, v in expected.items()]
+    success = [{"request_put": _encoded(key=key, value=text)}]
+    return bool(_post(quorum()[0], "kv/txn", compare=compare, success=success).get("succeeded"))
 
 
 def delete(key: str) -> None:

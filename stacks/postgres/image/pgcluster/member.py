@@ -31,6 +31,7 @@ from . import (
     system,
     timelines,
     tls,
+    upgrade_return,
     upgrade_switch,
 )
 from .settings import Settings
@@ -190,6 +191,7 @@ def serve(settings: Settings) -> int:
     _repeat(3, timelines.provide_renamed_segments)
     _repeat(10, lambda: duties.reconcile(settings))
     _repeat(10, lambda: cluster_restore.resume(settings))
+    _repeat(15, upgrade_return.Watch().run_due)
     _repeat(60, access.reconcile)
     _repeat(60, missed_wal.drop_lost_slots)
     if settings.repository:

@@ -1,6 +1,7 @@
 """The job `upgrade`: copy the running cluster into the image's major version, and compare it.
 
-The databases stay closed from the copy's start until upgrade_switch.py has replaced them.
+The databases stay closed from the copy's start until upgrade_switch.py has replaced them, or
+upgrade_return.py has opened them again.
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ from . import (
     system,
     tls,
     transfer,
+    upgrade_return,
     upgrade_switch,
     versions,
 )
@@ -67,16 +69,18 @@ def upgrade(settings: Settings) -> None:
         log(f"the data is of PostgreSQL {versions.of_image()} already")
         return
     with primary:
-        upgrade_switch.withdraw()
+        if not upgrade_switch.withdraw():
+            log("a member has taken an earlier copy")
+            return
         shutil.rmtree(WORK, ignore_errors=True)
         try:
             names = _names(primary)
             _check(primary, names)
-            _close(primary, names)
+            unfinished = _close(primary, names)
             _copy(settings, primary, names)
             if _names(primary) != names:
                 raise ClusterError("A database was created or dropped during the copy.")
-            upgrade_switch.publish(Offer(versions.of_image(), disk.identifier(DATA)))
+            upgrade_switch.publish(unfinished, Offer(versions.of_image(), disk.identifier(DATA)))
         except BaseException:
             _give_up()
             raise
@@ -116,24 +120,26 @@ def _check(primary: Session, names: Sequence[str]) -> None:
     space.check(sum(sizes) + max(sizes, default=0), on_others=sum(sizes), members=members)
 
 
-def _close(primary: Session, names: Sequence[str]) -> None:
+def _close(primary: Session, names: Sequence[str]) -> Offer:
     """Lock the applications out with a connection limit, which spares the superuser."""
     log("closing the databases")
     for name in names:
         databases.lock(primary, name)
+    unfinished = upgrade_switch.begin()
+    for name in names:
         primary.run(f"ALTER DATABASE {quoted(name)} CONNECTION LIMIT 0")
     while primary.run(f"SELECT pg_terminate_backend(pid) {_CLIENTS}", list(names)):
         time.sleep(0.2)
+    return unfinished
 
 
 def _give_up() -> None:
-    upgrade_switch.withdraw()
+    if not upgrade_switch.withdraw():
+        return
     shutil.rmtree(WORK, ignore_errors=True)
     if primary := _old_primary():
         with primary:
-            for name in databases.closed(primary):
-                primary.run(f"ALTER DATABASE {quoted(name)} CONNECTION LIMIT -1")
-        log("the databases are open in their old version")
+            upgrade_return.reopen(primary)
 
 
 def _copy(settings: Settings, primary: Session, names: Sequence[str]) -> None:

@@ -7,10 +7,12 @@ data. Every step can be repeated.
 from __future__ import annotations
 
 import json
+import secrets
 import shutil
 import time
 from collections.abc import Callable
 from dataclasses import asdict, dataclass
+from functools import partial
 
 from . import disk, etcd, system, versions
 from .system import PGDATA, VOLUME, ClusterError, log, run
@@ -25,23 +27,51 @@ _OLD_STATE = ("sync", "status", "history", "failsafe", "failover", "optime/leade
 
 @dataclass(frozen=True)
 class Offer:
-    """The one complete copy. Nothing was written to the old cluster after it."""
+    """The one complete copy. Nothing was written to the old cluster after it.
+
+    The version 0 stands for a copy that is unfinished or withdrawn.
+    """
 
     version: int
     identifier: str
 
+    def __str__(self) -> str:
+        return json.dumps(asdict(self))
 
-def publish(offer: Offer) -> None:
-    etcd.put(_OFFER, json.dumps(asdict(offer)))
+
+def begin() -> Offer:
+    """Record that the databases are about to be closed for a copy."""
+    etcd.put(_OFFER, str(unfinished := Offer(0, secrets.token_hex(8))))
+    return unfinished
 
 
-def withdraw() -> None:
+def publish(unfinished: Offer, offer: Offer) -> None:
+    if not etcd.put_if({_OFFER: str(unfinished)}, _OFFER, str(offer)):
+        raise ClusterError("The databases were opened again during the copy.")
+
+
+def withdraw() -> bool:
+    """Keep every member from taking the present copy. Return False if one has taken it."""
+    while offer := recorded():
+        if (identifier := etcd.value(_IDENTIFIER)) == offer.identifier:
+            return offer.version < versions.of_image()  # that of an earlier upgrade
+        expected = {_OFFER: str(offer), **({_IDENTIFIER: identifier} if identifier else {})}
+        if etcd.put_if(expected, _OFFER, str(Offer(0, ""))):
+            break
+    return True
+
+
+def forget() -> None:
     etcd.delete(_OFFER)
 
 
-def _offer() -> Offer | None:
+def recorded() -> Offer | None:
     text = etcd.value(_OFFER)
-    offer = Offer(**json.loads(text)) if text else None
+    return Offer(**json.loads(text)) if text else None
+
+
+def _offer() -> Offer | None:
+    offer = recorded()
     return offer if offer and offer.version == versions.of_image() else None
 
 
@@ -55,12 +85,13 @@ def switch() -> None:
     stored = versions.of_folder(PGDATA) if PGDATA.exists() else 0
     if stored == versions.of_image() or not (stored or DATA.exists()):
         return
-    if offer := _retried(_offer):
-        log(f"switching to PostgreSQL {offer.version}")
-        while not _retried(lambda: _take(offer)):
-            time.sleep(1)
-        shutil.rmtree(WORK, ignore_errors=True)
-    elif stored:
+    while offer := _retried(_offer):
+        if _retried(partial(_take, offer)):
+            log(f"switched to PostgreSQL {offer.version}")
+            shutil.rmtree(WORK, ignore_errors=True)
+            return
+        time.sleep(1)
+    if stored:
         versions.require(stored, "This member's data")
 
 
@@ -70,8 +101,8 @@ def _take(offer: Offer) -> bool:
         if is_done := is_accepted():
             system.set_aside(PGDATA)
         return is_done
-    etcd.put(_IDENTIFIER, offer.identifier)
-    if etcd.value(_LEADER):
+    is_taken = etcd.put_if({_OFFER: str(offer)}, _IDENTIFIER, offer.identifier)
+    if not is_taken or etcd.value(_LEADER):
         return False
     for key in _OLD_STATE:
         etcd.delete(etcd.PATRONI + key)
