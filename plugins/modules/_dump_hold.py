@@ -58,6 +58,10 @@ def main() -> None:
     )
     try:
         wait(module.params["stack"], module.params["services"])
+    except node_program.OldProgramError:
+        # An archive's dump is recorded too, by a program that the controller has sent.
+        if module.params["services"]:
+            progress.event("its backup program is too old to postpone a dump. Run site.yml.")
     except node_program.BackupError as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=False)

@@ -28,6 +28,10 @@ class BackupError(Exception):
     """A backup operation failed; the message is meant for the operator."""
 
 
+class OldProgramError(BackupError):
+    """The node's program is from an earlier version, which lacks the command."""
+
+
 def unit(job: str, kind: str) -> str:
     """The name of a job's service or timer."""
     return f"swarm-backup@{job}.{kind}"
@@ -36,8 +40,8 @@ def unit(job: str, kind: str) -> str:
 def program(*arguments: str) -> str:
     """Run swarm-backup and return its output. Raises BackupError with its error message."""
     code, output, errors = commands.run([PROGRAM, *arguments])
-    if errors.startswith("usage:"):
-        raise BackupError("This node's backup program is too old for that. Run site.yml.")
+    if "\nusage: swarm-backup " in f"\n{errors}":
+        raise OldProgramError("This node's backup program is too old for that. Run site.yml.")
     if code:
         raise BackupError(MISSING if code == commands.NOT_STARTED else " ".join(errors.split()))
     return output

@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import node_program
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import dump_waits
 from ansible_collections.monsterstack.swarm.plugins.modules import _dump_hold
+from roles.volume_backup.files.swarm_backup import cli
 from tests.unit.release.test_outcome import CHANGED, NEW_IMAGE, STEP, planned
 
 
@@ -78,3 +79,18 @@ def test_a_dump_that_never_ends_keeps_the_job_from_running(node):
     node.running = ["shop_db\n"] * 3
     with pytest.raises(node_program.BackupError, match="shop_db still runs"):
         _dump_hold.wait("shop", ["shop_db"])
+
+
+@pytest.mark.parametrize("services", [["shop_db"], []])
+def test_a_node_with_an_earlier_backup_program_fails_no_release(monkeypatch, services):
+    results, events = [], []
+    module = SimpleNamespace(
+        params={"stack": "shop", "services": services},
+        exit_json=lambda **result: results.append(result),
+        fail_json=lambda msg: pytest.fail(msg),
+    )
+    monkeypatch.setattr(_dump_hold, "AnsibleModule", lambda **_options: module)
+    monkeypatch.setattr(_dump_hold.progress, "event", events.append)
+    monkeypatch.setattr(node_program.commands, "run", lambda _words: (2, "", cli.__doc__))
+    _dump_hold.main()
+    assert (results, len(events)) == ([{"changed": False}], len(services))
