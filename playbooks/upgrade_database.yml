@@ -34,6 +34,7 @@
       monsterstack.swarm._database_upgrade:
         state: located
         document: "{{ __compose_draft }}"
+        is_plain: "{{ __plain_stack | length > 0 }}"
       register: __located
 
     - name: Check that the release would pass
@@ -57,6 +58,7 @@
       monsterstack.swarm._database_upgrade:
         state: located
         document: "{{ __compose_draft }}"
+        is_plain: "{{ __plain_stack | length > 0 }}"
       register: __located
 
     - name: Check the versions and the disk

@@ -35,6 +35,10 @@ options:
   document:
     description: The stack file, for V(located).
     type: dict
+  is_plain:
+    description: The stack file is no template, so its dollar signs are not doubled.
+    type: bool
+    default: false
   earlier:
     description: The result of the step before.
     type: dict
@@ -94,11 +98,12 @@ def locate(engine: Engine, params: Api) -> dict[str, Any]:
     own = compose_mounts.of_service(stack, parsed, service)
     volumes = {mounts.normal(one.target): one.name for one in own if one.kind == "volume"}
     active, old = restores.active(services, tasks).get(stack, {}), Launch.of_spec(spec)
+    body = params["document"]["services"][short]
     return {
         "node": nodes[0],
         "hostname": hostname(engine, nodes[0]),
         "old": asdict(old),
-        "new": asdict(Launch.of_file(service, params["document"]["services"][short], volumes)),
+        "new": asdict(Launch.of_file(service, body, volumes, params["is_plain"])),
         "paths": {one: database_upgrade.kept_paths(spec, one) for one in old.volumes.values()},
         "clients": sorted(active.keys() - {name}),
         "is_interrupted": bool(way) or any(active.values()),
@@ -222,6 +227,7 @@ def main() -> None:
             "stack": {"type": "str", "required": True},
             "service": {"type": "str", "required": True},
             "document": {"type": "dict"},
+            "is_plain": {"type": "bool", "default": False},
             "earlier": {"type": "dict"},
             "logins": LOGINS_OPTION,
             **ENGINE_OPTIONS,

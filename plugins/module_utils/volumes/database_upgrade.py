@@ -43,11 +43,13 @@ class Launch:
     test: Sequence[str] = ()
 
     @classmethod
-    def of_file(cls, service: Service, body: Api, volumes: Mapping[str, str]) -> Launch:
-        """`body` is the service's entry in the stack file."""
+    def of_file(
+        cls, service: Service, body: Api, volumes: Mapping[str, str], is_plain: bool = False
+    ) -> Launch:
+        """`body` is the service's entry in the stack file. A plain one is interpolated already."""
         check = service.healthcheck or Healthcheck()
-        test = ["NONE"] if check.disabled else _words(check.test)
-        words = _words(body.get("entrypoint")), _words(body.get("command"))
+        test = ["NONE"] if check.disabled else _words(check.test, is_plain)
+        words = _words(body.get("entrypoint"), is_plain), _words(body.get("command"), is_plain)
         return cls(service.image, volumes, service.environment.get("PGDATA", ""), *words, test)
 
     @classmethod
@@ -100,9 +102,9 @@ class WayBack:
         return cls(**{**fields, "launch": Launch(**fields["launch"])})
 
 
-def _words(given: str | Sequence[Any] | None) -> list[str]:
+def _words(given: str | Sequence[Any] | None, is_plain: bool) -> list[str]:
     words = shlex.split(given) if isinstance(given, str) else given or ()
-    return [str(word).replace("$$", "$") for word in words]
+    return [str(word) if is_plain else str(word).replace("$$", "$") for word in words]
 
 
 def variables(container: Api) -> dict[str, str]:

@@ -86,10 +86,10 @@ def old_spec():
     return {"Labels": labels, "Mode": mode, "TaskTemplate": {"ContainerSpec": container}}
 
 
-def new_launch(**body):
+def new_launch(is_plain=False, **body):
     document = {"services": {"db": {"image": "postgres:18", **body}}}
     service = compose.parse(document).services["db"]
-    return Launch.of_file(service, document["services"]["db"], {HOME: "shop_db"})
+    return Launch.of_file(service, document["services"]["db"], {HOME: "shop_db"}, is_plain)
 
 
 def test_the_running_service_tells_where_its_data_and_its_files_are():
@@ -111,6 +111,11 @@ def test_the_switch_takes_the_image_the_mount_and_the_commands_from_the_file():
         "Healthcheck": {"Test": ["CMD-SHELL", "new $USER"], "Retries": 5},
     }
     assert new_launch(healthcheck={"disable": True}).test == ["NONE"]
+
+
+def test_a_plain_file_keeps_two_dollar_signs_of_a_password():
+    launch = new_launch(is_plain=True, command=["pa$$word"], healthcheck={"test": "a pa$$word"})
+    assert (launch.command, launch.test) == (["pa$$word"], ["CMD-SHELL", "a pa$$word"])
 
 
 @pytest.mark.parametrize("was_switched", [False, True])
