@@ -38,6 +38,7 @@ _PRESCRIBED = {
         r"|.*/(bootstrap|runtime|storage|var|wp-content|writable)/cache"
         r"|.*/(\.next(/dev)?/(cache|server)|storage/framework|work/Catalina|node_modules/\.vite)"
         r"|.*/(supervise|flask_session|\.([^/]*[._-])?caches?)"
+        r"|.*/[^/]*static[^/]*/CACHE"  # django-compressor
         r"|.*/\.(mongodb|npm|nuxt|pm2|pnpm-store|yarn)"
     ),
     Kind.LOGS: re.compile(r".*/(runtime|storage|var|writable)/logs?"),

@@ -109,6 +109,7 @@ def test_an_upload_rejects_whatever_its_name(web, path):
         "/app/var/log/prod.log",
         "/app/cache/thumbnail.jpg",
         "/app/django_cache/a.djcache",
+        "/app/staticfiles/CACHE/css/output.3fa9c2d1e0ab.css",
         "/app/state/logs/app.log",
         "/app/state/app.pid",
         "/app/documents/__pycache__/models.cpython-314.pyc",
