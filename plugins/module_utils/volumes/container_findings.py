@@ -108,7 +108,9 @@ class Findings:
             if is_temporary or (walk.top and one.kind == database_headers.SNAPSHOT):
                 yield replace(found, is_guess=True, is_temporary=is_temporary)
                 continue
-            found = replace(found, code_folder=self._places.code_folder(folder))
+            # A database's own folder is its label, even one of the system such as /var/data.
+            around = posixpath.dirname(folder) if one.up and not found.among_sources else folder
+            found = replace(found, code_folder=self._places.code_folder(around))
             if match or (self._leftovers.root_of(path) and not self._is_held(path)):
                 yield replace(found, is_guess=True, is_leftover=True)
             else:

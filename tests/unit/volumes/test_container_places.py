@@ -274,3 +274,12 @@ def test_the_label_for_a_database_folder_among_the_code_names_its_files(web):
     web.write("/app/000003.log", LATER)
     assert (label := printed_label(web)) == "/app/CURRENT,/app/[0-9]*.log"
     assert rejected(web, label.split(",")) == []
+
+
+@pytest.mark.parametrize("folder", ["/var/data", "/srv", "/home/app"])
+def test_the_label_for_a_database_that_fills_a_folder_of_the_system_works(web, folder):
+    web.write(f"{folder}/CURRENT", LATER, b"MANIFEST-000004\n")
+    assert printed_label(web) == folder
+    assert rejected(web, [folder]) == []
+    web.inspected["Config"]["Labels"][DISPOSABLE] = folder
+    assert rejected(web) == []
