@@ -149,7 +149,7 @@ def test_the_databases_in_a_saved_copy_return_whole(tmp_path, monkeypatch):
     with Node() as node:
         node.install()
         data = node.volume(copy.volume, stack="", Labels={saved_copies.LABEL: "shop"})
-        (data / saved_copies.MANIFEST).write_text(copy.to_text())
+        copy.write(data)
         with idle_files(data / "files/app"):
             node.run("backup")
         (snapshot,) = node.snapshots()
