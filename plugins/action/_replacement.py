@@ -145,8 +145,10 @@ class ActionModule(ControllerAction):
 
     def _step_join(self) -> dict[str, Any]:
         """Set up the engine, the swarm, the registry and the backups, and release nothing."""
-        skipped = "stack,volume_backup" if self._record.undecided else "stack"
-        return self._run(f"--skip-tags={skipped}")
+        record = self._record
+        # Setting up the backups fails while their repository is down, so it waits unless needed.
+        restores = any(item.has_backup for item in record.data) and not record.undecided
+        return self._run(f"--skip-tags={'stack' if restores else 'stack,volume_backup'}")
 
     def _step_build(self) -> dict[str, Any]:
         names = ", ".join(short_image(image["reference"]) for image in self._results["images"])

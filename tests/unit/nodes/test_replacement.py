@@ -303,6 +303,8 @@ def test_data_waits_for_a_lost_repository_until_it_is_given_up(make_swarm):
     done = swarm.run("node_replace.yml", "-e", "node=m1 data=lost")
     assert done.code == 0, done.output
     assert "shop_uploads started empty" in done.output
+    # That step opens the repository, and its failure would keep the service stopped.
+    assert ("volume_backup", 0) not in swarm.events
 
 
 def test_a_blocked_replacement_changes_nothing(make_swarm):
