@@ -174,6 +174,11 @@ class ActionModule(ControllerAction):
 
     def _step_check(self) -> dict[str, Any]:
         """Report what is not back, and return the started services' short names by stack."""
+        if self._record.lacks_images:
+            raise ValueError(
+                "The registry gets its images once all dead nodes have left the swarm. "
+                f"Continue with: {self._record.command}"
+            )
         pushes, homes = self._results["pushes"], self._results["homes"]
         problems = {key: why for push in pushes for key, why in push["problems"].items()}
         lines = [

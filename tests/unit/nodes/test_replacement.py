@@ -1,6 +1,7 @@
 """node_replace.yml and node_remove.yml against a mock engine. site.yml only runs its preflight."""
 
 import json
+import os
 import re
 import time
 from dataclasses import asdict
@@ -13,6 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     host,
     replacement_record,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import Engine
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import read_records
 from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
@@ -324,6 +326,16 @@ def test_a_removal_gives_the_volume_and_its_pin_to_another_node(make_swarm):
     assert swarm.files["Mode"] == {"Replicated": {"Replicas": 1}}
     again = swarm.run("node_remove.yml", "-e", "node=m1 dead=true")
     assert (again.code, swarm.events) == (0, []), again.output
+
+
+def test_a_removal_names_the_other_dead_node_that_keeps_the_registry_empty(make_swarm):
+    swarm = make_swarm(is_reinstalled=False)
+    other = replacement_record.DeadNode("m3", swarm.nodes[2]["ID"])
+    interrupted = replacement_record.Replacement(nodes=[other])
+    replacement_record.store(Engine(os.environ["MOCK_ENGINE"]), interrupted)
+    stopped = swarm.run("node_remove.yml", "-e", "node=m1 dead=true")
+    assert stopped.code == 2, stopped.output
+    assert re.search("Continue with: .*node_remove.* -e node=m3,m1", stopped.output), stopped.output
 
 
 def test_data_without_a_backup_needs_consent(make_swarm):
