@@ -1,7 +1,7 @@
 ---
 breaking_changes:
   - >-
-    Data outside volumes - the label ``monsterstack.swarm.disposable`` on ``/``, or on a folder with the image's files, no longer
+    Data outside volumes - the label ``monsterstack.swarm.disposable`` on ``/``, or on a folder of the code or the system, no longer
     covers a database, and ``*`` in it no longer matches ``/``. If a release is rejected for that, keep the data or add the printed paths.
     Replace a label such as ``/app`` that an earlier message proposed, because it still covers uploads.
 bugfixes:

@@ -174,6 +174,15 @@ def test_no_restore_touches_an_open_database_or_leaves_a_journal_out(restore, tm
     assert query(file, "SELECT * FROM done") == (7,)
 
 
+def test_no_file_replaces_a_duckdb_database(restore, tmp_path):
+    present = {"travel": b"checksumDUCK", "travel.wal": b"commits"}
+    for name, content in present.items():
+        (tmp_path / "root" / name).write_bytes(content)
+    with pytest.raises(parts.PartError, match="travel is a database"):
+        restore("travel")
+    assert {file.name: file.read_bytes() for file in (tmp_path / "root").iterdir()} == present
+
+
 def test_a_file_that_is_only_named_like_a_journal_is_an_ordinary_file(restore, tmp_path):
     (tmp_path / "root/travel-journal").write_text("edited")
     assert restore("travel") == "travel is restored from S."

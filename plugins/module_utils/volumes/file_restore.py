@@ -22,7 +22,8 @@ from typing import Any, BinaryIO
 
 from ..backup import parts
 from ..backup.parts import PartError
-from ..backup.sqlite_files import JOURNAL_MAGICS, JOURNALS, MAGIC, SIDE_FILES
+from ..backup.sqlite_files import JOURNAL_MAGICS, JOURNALS, MAGIC
+from ..backup.usable import SIDE_FILES, database_of, starts_a_database
 from .data_folders import need_space
 
 UNFINISHED = ".monsterstack-restoring"  # begins the names of unfinished files and folders
@@ -118,8 +119,8 @@ def restore(
             is_alone = not _has_journal(path, sides)
             if present and is_alone and _is_same(present, wanted.size, download):
                 return Outcome(False)
-            is_sqlite = bool(sides) and next(iter(download()), b"").startswith(MAGIC)
-        with _replaced(root, path, is_sqlite) as replaced:
+            is_database = bool(sides) and starts_a_database(next(iter(download()), b""))
+        with _replaced(root, path, is_database) as replaced:
             sizes = [os.fstat(file.fileno()).st_size for file in replaced.values()]
             need_space(wanted.size + sum(sizes), root, "the file")
         return Outcome(True, tuple(replaced)) if dry else _exchange(root, wanted, download, aside)
@@ -128,52 +129,50 @@ def restore(
 def _exchange(root: Path, wanted: Wanted, download: Download, aside: Callable[[], Path]) -> Outcome:
     path = PurePosixPath(wanted.inner)
     with _folder(root, path.parent, creates=True) as folder, _unfinished(folder) as unfinished:
-        is_sqlite = _write(folder, unfinished, wanted, download()).startswith(MAGIC)
+        is_database = starts_a_database(_write(folder, unfinished, wanted, download()))
         # The application may have written the file during the download.
-        with _replaced(root, path, is_sqlite) as replaced:
+        with _replaced(root, path, is_database) as replaced:
             for name, file in replaced.items():
                 _keep(file, aside() / path.with_name(name))
         for name in (stale := replaced.keys() - {path.name}):
             os.unlink(name, dir_fd=folder)
         os.rename(unfinished, path.name, src_dir_fd=folder, dst_dir_fd=folder)
         os.fsync(folder)
-    return Outcome(True, tuple(replaced), is_sqlite or bool(stale))
+    return Outcome(True, tuple(replaced), is_database or bool(stale))
 
 
 @contextlib.contextmanager
-def _replaced(root: Path, path: PurePosixPath, is_sqlite: bool) -> Iterator[dict[str, BinaryIO]]:
+def _replaced(root: Path, path: PurePosixPath, is_database: bool) -> Iterator[dict[str, BinaryIO]]:
     """Yield the files that have to go for the restored one, by name. Raises PartError."""
     with _regular(root, path, must=True) as present, _side_files(root, path) as sides:
         has_journal = _has_journal(path, sides)
-        if present and (_starts(present, MAGIC) or (has_journal and not is_sqlite)):
+        if present and (starts_a_database(_head(present)) or (has_journal and not is_database)):
             raise _in_use(path.name)
-        # SQLite would apply the journals of a lost database to the restored one, and corrupt it.
-        stale = sides if is_sqlite or has_journal else {}
+        # The journals of a lost database would be applied to the restored one, and corrupt it.
+        stale = sides if is_database or has_journal else {}
         yield {**({path.name: present} if present else {}), **stale}
 
 
 def _in_use(name: str) -> PartError:
-    return PartError(
-        f"{name} is a SQLite database, which must not change while it is open. {WHOLE}"
-    )
+    return PartError(f"{name} is a database, which must not change while it is open. {WHOLE}")
 
 
 def _reject_side_file(root: Path, path: PurePosixPath) -> None:
     """An earlier journal beside a present database would corrupt it."""
-    if path.name.endswith(SIDE_FILES) and (name := path.name.rpartition("-")[0]).strip("."):
+    if name := database_of(path.name):
         database = path.with_name(name)
         with _regular(root, database) as file, _side_files(root, database) as sides:
-            if file and (_starts(file, MAGIC) or _has_journal(database, sides)):
+            if file and (starts_a_database(_head(file)) or _has_journal(database, sides)):
                 raise _in_use(name)
 
 
-def _starts(file: BinaryIO, *magics: bytes) -> bool:
-    return os.pread(file.fileno(), len(MAGIC), 0).startswith(magics)
+def _head(file: BinaryIO) -> bytes:
+    return os.pread(file.fileno(), len(MAGIC), 0)
 
 
 def _has_journal(path: PurePosixPath, sides: dict[str, BinaryIO]) -> bool:
     journals = (sides.get(path.name + suffix) for suffix in JOURNALS)
-    return any(file and _starts(file, *JOURNAL_MAGICS) for file in journals)
+    return any(file and _head(file).startswith(JOURNAL_MAGICS) for file in journals)
 
 
 @contextlib.contextmanager
@@ -215,7 +214,7 @@ def _regular(root: Path, path: PurePosixPath, must: bool = False) -> Iterator[Bi
 
 @contextlib.contextmanager
 def _side_files(root: Path, path: PurePosixPath) -> Iterator[dict[str, BinaryIO]]:
-    """Yield the files beside the path that SQLite would take as its own, by name."""
+    """Yield the files beside the path that a database would take as its own, by name."""
     with contextlib.ExitStack() as files:
         names = [path.name + suffix for suffix in SIDE_FILES]
         names = [name for name in names if len(os.fsencode(name)) <= NAME_MAX]
