@@ -67,6 +67,19 @@
             scope: cluster
             state: released
 
+    - name: In a dry run, plan no release while the registry is lost
+      when: ansible_check_mode and (__record.lacks_images or __allowed.loss.lacks_images | default(false))
+      block:
+        - name: Leave the releases out
+          ansible.builtin.add_host:
+            name: "{{ inventory_hostname }}"
+            groups: nothing_to_release
+          changed_when: false
+
+        - name: Print what the dry run cannot show
+          monsterstack.swarm.say:
+            lines: The stacks are compared with their files only once the registry is back.
+
     - name: End here if nothing has to come back
       ansible.builtin.meta: end_play
       when: ansible_check_mode or __record.is_back

@@ -17,7 +17,8 @@ from ...module_utils.stackfile.schedule import LABEL
 NO_HOST = "all:!all"  # Ansible rejects an empty list of hosts
 # Where site.yml releases several stacks, a host of the first group stands for each.
 SEVERAL, PRIMARY = "several_stacks", "swarm_primary"
-NOTHING = "nothing_to_release"  # open.yml makes this group for a site that is open already
+# open.yml makes this group for a site that is open already, and node_replace.yml in some dry runs.
+NOTHING = "nothing_to_release"
 
 Groups = Mapping[str, Sequence[str]]
 Hosts = list[str] | str

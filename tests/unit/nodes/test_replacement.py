@@ -345,5 +345,6 @@ def test_data_without_a_backup_needs_consent(make_swarm):
     assert (rejected.code, swarm.events) == (2, []), rejected.output
     assert "shop_files would start without shop_uploads" in rejected.output
     dry = swarm.run("node_replace.yml", "-e", "node=m1 data=lost", "--check")
+    assert "only once the registry is back" in dry.output
     assert dry.code == 0, dry.output
     assert json.dumps([swarm.services, swarm.configs]) == before

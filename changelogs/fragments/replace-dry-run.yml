@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - A dry run of ``node replace`` failed if the lost server had the registry.
