@@ -21,7 +21,7 @@ class MemoryRestic:
         self.snapshots = {}
         self.count = 0
 
-    def run(self, command, _seconds=None, _environment=None):
+    def run(self, command, _seconds=None, _environment=None, _hopeless=b""):
         """Like system.run."""
         options, (verb, *words) = PARSER.parse_known_args(command[1:])
         verbs = {"backup": self.backup, "snapshots": self.tagged, "forget": self.forget}

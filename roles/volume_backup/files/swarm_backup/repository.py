@@ -27,6 +27,8 @@ SHARED_HOST = "shared-storage"  # one series of snapshots, whichever node takes 
 DUMP_VOLUME = "swarm-backup-dump"  # a scratch volume, and the second path of a dump's snapshot
 SPARE_BYTES = 256 * 2**20  # what a restore leaves free for the engine
 
+# restic repeats a request after these responses too, although no further try can succeed.
+HOPELESS = rb"(?i)retrying after .*(access key|signature|x509:|bucket does not exist)"
 # What restic prints, and what it means.
 CAUSES = (
     ("wrong password", "The password is wrong: correct volume_backup_password"),
@@ -216,7 +218,7 @@ class Repository:
         """This node's identity."""
         return this_member()
 
-    def run(self, *arguments: str, seconds: float | None = None) -> str:
+    def run(self, *arguments: str, seconds: float | None = None, hopeless: bytes = b"") -> str:
         """restic's output. Waits while another node has locked the repository.
 
         Each new snapshot gets the tags of this node's identity.
@@ -226,7 +228,9 @@ class Repository:
             arguments = ("backup", tags, *arguments[1:])
         end = time.monotonic() + LOCK_SECONDS
         while True:
-            code, output, errors = run([*self.command, *arguments], seconds, self.environment)
+            code, output, errors = run(
+                [*self.command, *arguments], seconds, self.environment, hopeless
+            )
             if code == 0 or (code == 3 and only_vanished(errors)):
                 return output
             if code is None:
@@ -238,7 +242,8 @@ class Repository:
 
     def read(self, *arguments: str) -> str:
         """A short request. restic alone would try an unreachable server for 15 minutes."""
-        return self.run("--no-lock", *arguments, seconds=self.config["connect_timeout"])
+        seconds = self.config["connect_timeout"]
+        return self.run("--no-lock", *arguments, seconds=seconds, hopeless=HOPELESS)
 
     def listing(self) -> Listing:
         """Read the snapshots of all clusters."""

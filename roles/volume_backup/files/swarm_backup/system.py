@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import contextlib
 import json
+import math
 import os
+import re
 import signal
 import subprocess
 from collections.abc import Mapping, Sequence
@@ -24,9 +26,12 @@ class BackupError(Exception):
 
 
 def run(
-    command: Sequence[str], seconds: float | None, environment: Mapping[str, str] | None = None
+    command: Sequence[str],
+    seconds: float | None,
+    environment: Mapping[str, str] | None = None,
+    hopeless: bytes = b"",
 ) -> tuple[int | None, str, str]:
-    """(exit code, stdout, stderr); the code is None after `seconds`."""
+    """(exit code, stdout, stderr); the code is None after `seconds`, or a `hopeless` error."""
     process = subprocess.Popen(
         command,
         env=environment,
@@ -35,11 +40,20 @@ def run(
         stderr=subprocess.PIPE,
     )
     code: int | None = None
+    waits: Sequence[float | None] = (
+        [1.0] * math.ceil(seconds) if hopeless and seconds else [seconds]
+    )
     try:
-        output, errors = process.communicate(timeout=seconds)
-        code = process.returncode
-    except subprocess.TimeoutExpired as late:
-        output, errors = b"", late.stderr or b""
+        for wait in waits:
+            try:
+                output, errors = process.communicate(timeout=wait)
+            except subprocess.TimeoutExpired as late:
+                output, errors = b"", late.stderr or b""
+                if re.search(hopeless, errors):
+                    break
+            else:
+                code = process.returncode
+                break
     finally:
         # SIGINT lets restic remove its lock. A process on dead storage may never end.
         for number in (signal.SIGINT, signal.SIGKILL):
