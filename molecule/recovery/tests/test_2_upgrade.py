@@ -117,9 +117,12 @@ def test_a_release_keeps_the_data_and_leaves_staging_alone(shop, staging):
 
 def test_a_rollback_reaches_the_earlier_versions_release_but_not_the_old_database(shop):
     assert "shop_main" in shop.change_nothing("rollback", WITH_DB, *SHOP, code=2).errors
-    shop.succeed("rollback", MOVED, *SHOP)
+    # That release lacks the volume that `volume keep` has added since.
+    shop.succeed("rollback", MOVED, *SHOP, "--skip-checks", "data-left-behind")
     until(lambda: shop.page() == "edition-1", 60, "the earlier version's release")
     shop.assert_has(shop.acknowledged())
+    shop.succeed("deploy", *SHOP)
+    assert shop.inside("web", f"cat {LOOSE}") == "picture\n"
 
 
 def test_the_earlier_versions_backups_restore_a_database_and_a_volume(shop, staging, old):
