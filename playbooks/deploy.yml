@@ -38,6 +38,7 @@
   vars:
     release_probe: true
     release_closes: "{{ close | default(false) if 'close' in hostvars.localhost.preflight_command_line.typed else false }}"
+    release_backup: "{{ backup | default('') if 'backup' in hostvars.localhost.preflight_command_line.typed else '' }}"
     release_pull: "{{ tag is not defined }}"
 
 # Also on a node without backups, because the owner may add them later.

@@ -9,9 +9,10 @@ from typing import Any
 from ..module_utils.engine import lock
 from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.redaction import masked_lines
+from ..module_utils.records import job_runs
 from ..module_utils.release import reminders, unjudged
 from ..module_utils.release.comparison import Comparison
-from ..module_utils.release.config import ReleaseRequest
+from ..module_utils.release.config import RecordId, ReleaseRequest
 from ..module_utils.release.database_move import Writes
 from ..module_utils.release.finishing import FinishCall
 from ..module_utils.release.outcome import FollowUp, ReleaseOutcome, TaskResults, hook_failure
@@ -19,6 +20,7 @@ from ..module_utils.release.plan import ReleasePlan, file_head
 from ..module_utils.rollout import ended
 from ..module_utils.rollout.convergence import Verdict
 from ..module_utils.rollout.route_result import RouteResult
+from ..module_utils.stackfile.databases import full_name
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.output import printing, progress
 from ..plugin_utils.release import release_source
@@ -63,7 +65,9 @@ class ActionModule(StackAction):
         if after == "rollback":
             causes = ended.explain(results["causes"], self._request.config.nodes, self._masked)
             causes = [*causes, *reminders.about_values(self._request.config)]
-            outcome = outcome.explained(plan, causes, results["record"], results["restored"])
+            advice = self._about_jobs(earlier.get("record"))
+            last, restored = results["record"], results["restored"]
+            outcome = outcome.explained(plan, causes, last, restored, advice)
             return {**earlier, "changed": False, "outcome": encode(outcome)}
         if after == FollowUp.KEEP_SPREAD:
             outcome = outcome.respread(plan, results["spread"])
@@ -84,7 +88,35 @@ class ActionModule(StackAction):
             self._plan, self._comparison, step, failure, self._secret_names, early
         )
         tasks = [*failure.get("ended", ()), *failure.get("unpulled", ())]
-        return {"changed": False, "to_explain": tasks, **self._report(outcome)}
+        response = self._record_jobs(outcome)
+        outcome = _numbered(outcome, response)
+        return {"changed": False, **response, "to_explain": tasks, **self._report(outcome)}
+
+    def _record_jobs(self, outcome: ReleaseOutcome) -> dict[str, Any]:
+        """Record a release that ended in a step, because only its images can undo its jobs."""
+        plan = self._plan
+        has_way_back = plan.current or plan.prepare.backup
+        if not (has_way_back and outcome.jobs_run(plan)) or RunLocks(controller_pid()).lost():
+            return {}
+        call = FinishCall(plan.stack, self._request.folder, self._record_options(outcome))
+        response = self.call(call=encode(call))
+        if response.get("failed"):  # the rollback and the job's log matter more
+            self._display.warning(str(response.get("msg")))
+            return {}
+        return response
+
+    def _about_jobs(self, record: Mapping[str, Any] | None) -> list[str]:
+        """Return the advice on the jobs of this release, whose `record` it is, and earlier ones."""
+        config, current = self._request.config, self._plan.current
+        if not (current and current.number):
+            return []
+        records = [
+            *([record] if record else []),
+            *self.registered("stack_plan").get("releases", ()),
+        ]
+        records = sorted(map(dict, records), key=lambda one: -one["number"])
+        databases = [full_name(config.name, key) for key in config.databases]
+        return job_runs.advice(config.name, current.number, records, databases)
 
     def _finish(self, outcome: ReleaseOutcome, after: FollowUp) -> dict[str, Any]:
         plan, following = self._plan, outcome.next_step(self._plan, after)
@@ -113,8 +145,7 @@ class ActionModule(StackAction):
             Answers.of(plan.stack, self.variables).forget()
         if response.pop("unlocked", False):
             locks.released(name)
-        if "number" in response:
-            outcome = replace(outcome, record=replace(outcome.record, number=response["number"]))
+        outcome = _numbered(outcome, response)
         if response.get("retired"):
             response["newly_retired"] = newly_retired(response)
         return {**response, "next": following.value, **self._report(outcome)}
@@ -132,18 +163,20 @@ class ActionModule(StackAction):
         }
 
     def _record_options(self, outcome: ReleaseOutcome) -> dict[str, Any]:
-        request = self._request
-        jobs = {name: body["image"] for name, body in self._comparison.jobs.items()}
+        request, plan, bodies = self._request, self._plan, self._comparison.jobs
+        jobs = {name: body["image"] for name, body in bodies.items()}
         faults = unjudged.route_faults(decode(RouteResult, route) for route in outcome.routes)
         return {
             **({"route_faults": faults} if faults else {}),
             **({"debug_page": True} if outcome.hides_debug_page else {}),
             **release_source.record_options(request.config, self._comparison, self.variables),
             **({"job_images": jobs} if jobs else {}),
+            **({"jobs": ran} if (ran := outcome.jobs_run(plan)) else {}),
+            **({"backup": plan.prepare.backup} if plan.prepare.backup else {}),
             "stack": outcome.stack,
             "tag": outcome.tag,
             "verdict": outcome.verdict.value,
-            "compose": self._comparison.compose,
+            "compose": {**self._comparison.compose, **({job_runs.BODIES: bodies} if jobs else {})},
             "given_sha256": self._comparison.given_sha256,
             "secrets": self._secret_names,
             "restores": request.config.recorded,
@@ -152,6 +185,13 @@ class ActionModule(StackAction):
             "tag_from": request.config.tag_from,
             "scale": request.config.scale,
         }
+
+
+def _numbered(outcome: ReleaseOutcome, response: Mapping[str, Any]) -> ReleaseOutcome:
+    """Return the outcome with its record's number, if the manager has recorded it."""
+    if "number" not in response:
+        return outcome
+    return replace(outcome, record=RecordId(response["number"], outcome.tag))
 
 
 def newly_retired(response: Mapping[str, Any]) -> list[str]:

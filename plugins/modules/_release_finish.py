@@ -15,8 +15,8 @@ extends_documentation_fragment:
 options:
   after:
     description:
-      - What has just run. After V(rollback) and a failed V(step) the outcome is only completed, and
-        after a failed V(hook) the task fails.
+      - What has just run. After V(rollback) the outcome is only completed, and after a failed
+        V(hook) the task fails. After a failed V(step) the release is recorded if a job has run.
     type: str
     choices: [verify, keep_spread, usual_pace, resume, leftover_jobs, rollback, step, hook,
               copy, writes]

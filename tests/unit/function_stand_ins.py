@@ -57,7 +57,8 @@ def compare(manager, options, *_tools):
     # The real function calls the manager if nobody has yet. Only a recording needs that call.
     if os.environ.get("NOTE_MODULES") and not manager.recorded_at:
         manager._fetch()
-    return decode(Comparison, answer(encode(options))), dict()
+    found = answer(encode(options))
+    return decode(Comparison, found), dict(found.get("summary", ()))
 
 
 comparison.compare = compare""",

@@ -208,13 +208,15 @@ def test_the_probe_sends_its_requests_through_every_node(start):
 
 
 def test_a_failed_job_ends_the_release_before_a_service_changes(tiny):
-    before = (tiny.spec("web"), {"web", "db"}, tiny.recorded())
+    before = (tiny.spec("web"), {"web", "db"})
     write(tiny, tiny.web(), job=3)
     run = tiny.release("2", "probe=false")
     assert run.code != 0, run.output
     assert (run.result["succeeded"], run.verdicts["migrate"]) == (False, "failed")
     assert "tables of 2" in run.output
-    assert (tiny.spec("web"), tiny.services(), tiny.recorded()) == before
+    assert (tiny.spec("web"), tiny.services()) == before
+    record = tiny.record(run.release["number"])
+    assert (record["verdict"], record["jobs"]) == ("failed", {"migrate": False})
     assert notes(tiny)[-2:] == ["before 2 ", "after 2 failed"]
 
 

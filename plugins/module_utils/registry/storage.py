@@ -46,6 +46,7 @@ def named_images(records: Iterable[Api], services: Iterable[Api], tasks: Iterabl
     for record in records:
         bodies = ((record.get("compose") or {}).get("services") or {}).values()
         images |= {*record["images"].values(), *((body or {}).get("image") for body in bodies)}
+        images |= {*(record.get("job_images") or {}).values()}
     return {image for image in images if image}
 
 

@@ -76,6 +76,9 @@ class StackConfig:
     dumped: list[dict[str, Any]] = field(default_factory=list)  # each is an encoded DumpedService
     kept: KeptData | None = None
     has_move_page: bool = False  # the maintenance page of a database's move is on
+    backup_before_jobs: bool = False
+    backup_asked: bool | None = None  # the extra variable `backup`, which overrides that key
+    has_backups: bool = True  # scheduled backups are set up, or this run sets them up
 
     # The record.
     scale: dict[str, dict[str, int]] = field(default_factory=dict)

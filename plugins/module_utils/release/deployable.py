@@ -8,6 +8,7 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from ..model.api import Api
+from ..records.job_runs import BODIES
 from ..stackfile import compose
 
 
@@ -21,6 +22,7 @@ def redeployable(
     doubled again.
     """
     result: dict[str, Any] = compose.escaped(compose.without_version(document))
+    result.pop(BODIES, None)
     for name, body in (result.get("secrets") or {}).items():
         if secrets and name in secrets and isinstance(body, dict):
             body["name"] = secrets[name]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Plan the steps before a release's services change: jobs, and services that others wait for.
 
-Jobs run once, to completion, and are not compared, recorded or rolled back. A finished job is
+Jobs run once, to completion, and are not compared or rolled back. A finished job is
 removed, so that no later update can start it again.
 """
 
@@ -138,6 +138,8 @@ def is_new(document: Document, jobs: Mapping[str, Any], records: Iterable[Record
     Replicas and secret values are ignored, so scaling, rotating a secret and rolling back are not
     new releases. The secrets of a job with the label CHECKS_SECRETS are the exception. A job
     outside `before` is compared too, because it may have its own image or scripts.
+
+    A release that came after the running code is new again, because its jobs may have been undone.
     """
     checked = {
         secret["source"] if isinstance(secret, Mapping) else secret
@@ -146,9 +148,13 @@ def is_new(document: Document, jobs: Mapping[str, Any], records: Iterable[Record
         for secret in job.get("secrets") or ()
     }
     mine = _content(document, jobs, checked)
-    good = (one for one in records if one["verdict"] == "converged" and one["compose"])
+    good = [one for one in records if one["verdict"] == "converged" and one["compose"]]
+    contents = [_content(one["compose"], jobs, checked) for one in good]  # newest first
     return not any(
-        _content(one["compose"], jobs, checked) == mine and _has_done(one, document) for one in good
+        content == mine
+        and (content == contents[0] or contents[0] not in contents[index:])
+        and _has_done(good[index], document)
+        for index, content in enumerate(contents)
     )
 
 

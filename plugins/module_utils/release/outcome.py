@@ -212,6 +212,14 @@ class ReleaseOutcome:
             plan.stack, plan.tag, Verdict.FAILED, True, RecordId(), failure=lines, in_step=True
         )
 
+    def jobs_run(self, plan: ReleasePlan) -> dict[str, bool]:
+        """Return whether each job that the release has started has completed."""
+        if plan.prepare.move and not self.good:
+            return {}  # they have worked on the database's copy, which the last good release lacks
+        names = (step["services"][0] for step in plan.prepare.steps if step["job"])
+        started = (name for name in names if name in self.early)
+        return {name: self.early[name]["verdict"] == Verdict.CONVERGED for name in started}
+
     def needs_rollback(self, plan: ReleasePlan) -> bool:
         return self.deployed and not self.good and plan.current is not None
 
@@ -285,17 +293,23 @@ class ReleaseOutcome:
         return replace(self, services=self.services | held, seconds=seconds, failure=failure)
 
     def explained(
-        self, plan: ReleasePlan, causes: Sequence[str], last: TaskResult, restored: TaskResult
+        self,
+        plan: ReleasePlan,
+        causes: Sequence[str],
+        last: TaskResult,
+        restored: TaskResult,
+        about_jobs: Sequence[str] = (),
     ) -> ReleaseOutcome:
         """Return the outcome with the nodes' `causes`, the rollback and a remedy in `failure`.
 
         `last` is what stack_release read for the rollback, `restored` its verdict or its error.
+        `about_jobs` is job_runs.advice, which matters only if the last good release runs.
         """
         if self.good:
             return self
         rollback, failure = None, self.failure
         if self.in_step and not self.deployed:
-            lines = [RETRY]
+            lines = [*about_jobs, RETRY]
         elif not self.deployed:
             lines = ["This run deployed nothing: the stack was like that before.", DOCTOR]
         elif plan.current is None:
@@ -312,6 +326,7 @@ class ReleaseOutcome:
                     "A mix of both releases may be running. When the managers respond again, run: "
                     f"ansible-playbook playbooks/rollback.yml -e stack={self.stack} "
                     f"-e release={number}",
+                    *about_jobs,
                 ]
             else:
                 rollback = Rollback(number, plan.current.tag, Verdict(restored["verdict"]))
@@ -325,6 +340,7 @@ class ReleaseOutcome:
                     "before each release."
                     for job in last["jobs_again"]
                 ]
+                lines += about_jobs
                 lines.append(RETRY if rollback.verdict is Verdict.CONVERGED else DOCTOR)
         if withheld := self.withheld(plan):
             lines.insert(0, f"The routes of {', '.join(withheld)} are off until the next release.")

@@ -13,7 +13,7 @@ from ..model.held import Hold
 from ..model.private_site import is_private, runs_private
 from ..stackfile import compose, relay, route_labels, routes
 from ..stackfile.laptop_ports import laptop_ports
-from . import database_move, dump_waits, halt, replaced_tasks
+from . import backup_first, database_move, dump_waits, halt, replaced_tasks
 from .changes import is_ordinary
 from .comparison import Comparison
 from .config import Purpose, RecordId, ReleaseRequest
@@ -86,6 +86,7 @@ class Prepare:
     move: Move | None = None
     keeps_before: int = 0  # see halt.due_before
     workers: list[str] = field(default_factory=list)  # they have ended, and are started again
+    backup: int = 0  # this release's number if the volumes are backed up first
 
 
 @dataclass(frozen=True)
@@ -240,7 +241,11 @@ class _Phases:
         databases = (self.deploys or repairs) and bool(config.databases) and not config.recorded
         # Many applications migrate when they start, without a job.
         migrates = databases and self.deploys
-        has_early_work = bool((steps and not self.runs_steps) or data or leftovers or databases)
+        backs_up = self.deploys and backup_first.is_due(self.request, self.comparison)
+        has_early_work = bool(
+            (steps and not self.runs_steps) or data or leftovers or databases or backs_up
+        )
+        number = (last.number or 0) + 1
         if self.in_place:
             parts = parts[:1] if has_early_work else []
         if inspect.lints or "before" in self.hooks:
@@ -260,7 +265,8 @@ class _Phases:
             leftovers=leftovers,
             steps=steps,
             databases=databases,
-            restore_point=(last.number or 0) + 1 if migrates else 0,
+            restore_point=number if migrates else 0,
+            backup=number if backs_up else 0,
             holds={name: asdict(hold) for name, hold in self.holds.items()},
             move=self.move and self._ordered(self.move, steps),
             keeps_before=halt.due_before(config.kept, steps) if self.deploys else 0,
@@ -352,6 +358,7 @@ def _lines(request: ReleaseRequest, comparison: Comparison, lint: LintResult) ->
     config = request.config
     title = f"Plan for release {config.tag} of the stack {config.name}:"
     lines = [title, *comparison.plan_lines, *lint.room] if comparison.deploy_needed else []
+    lines += backup_first.lines(request, comparison)
     return lines + [move.describe() for move in _moves(request, comparison)]
 
 
@@ -397,6 +404,8 @@ def _rejections(request: ReleaseRequest, comparison: Comparison) -> list[str]:
     if rejected := database_move.rejections(config, comparison.compose, state.running):
         return rejected
     if rejected := halt.rejections(config, state.running, comparison.plan):
+        return rejected
+    if rejected := backup_first.rejections(request, comparison):
         return rejected
     # An interrupted move leaves its own services stopped.
     moved = {name for move in _moves(request, comparison) for name in (move.service, *move.writers)}

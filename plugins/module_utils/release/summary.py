@@ -13,9 +13,11 @@ from ..model.addresses import HOST_INFO, reached_at, with_port
 from ..model.codec import decode
 from ..model.detail import Detail
 from ..model.hosts import inventory_labels
+from ..records import job_runs
 from ..rollout.convergence import WORK_ENDED
 from ..rollout.route_result import RouteResult
 from ..rollout.route_verdict import response_line
+from ..stackfile.databases import full_name
 
 
 def _places(nodes: Iterable[str], zones: Mapping[str, str]) -> str:
@@ -206,7 +208,11 @@ def release_summary(
         and not (requested or (files.get("routes") and (dry or not deployed)))
     ):
         lines.append("  no request was tested: add `smoke` to definition.yml")
-    return lines + _privacy(stack, bool(result.get("private")), files, running)
+    lines += _privacy(stack, bool(result.get("private")), files, running)
+    if target := (files.get("recorded") or {}).get("number"):
+        databases = [full_name(stack, key) for key in files.get("databases") or ()]
+        lines += job_runs.advice(stack, target, running.get("releases") or (), databases)
+    return lines
 
 
 def _privacy(

@@ -257,6 +257,9 @@ SCHEMA = Key(
             "change, for example a database migration",
             each=TEXT,
         ),
+        "backup_before_jobs": Key(
+            "truth", "whether a release backs up the stack's volumes before it runs its jobs"
+        ),
         "schedule": Key(
             "dictionary",
             "services of the stack file that run at set times: [scheduled jobs](jobs.md)",

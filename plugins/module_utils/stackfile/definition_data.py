@@ -45,6 +45,7 @@ class CarriedKeys:
     auto_tag: bool | None = None  # with None, only edited sources get an automatic tag
     auto_pull: bool = False
     backup_all: bool = False
+    backup_before_jobs: bool = False
     print_url: bool = False
     schedule: dict[str, Any] = field(default_factory=dict)
     databases: dict[str, Any] = field(default_factory=dict)

@@ -138,6 +138,14 @@ class Context:
         key = self.link_key if may_be_private else None
         return endpoint(self.run, self.values, self.hosts, self.inputs, ca, key)
 
+    @property
+    def smoke_from_nodes(self) -> dict[str, Any]:
+        """The stack's smoke test, with the addresses by which a node reaches the others."""
+        smoke = self.endpoint.smoke
+        entries = list(self.cluster.edge_addresses.values())
+        edge = smoke["edge"] and {**smoke["edge"], "addresses": entries}
+        return {**smoke, "addresses": smoke["inside"], "edge": edge}
+
     @cached_property
     def stacks(self) -> Stacks:
         """The inputs of the run's stacks by name, from preflight's result if there is one."""
@@ -375,6 +383,9 @@ class Context:
             dumped=dump_waits.dumped_services({n: self.hosts.facts(n) for n in self.run.nodes}),
             kept=decode(KeptData, kept) if (kept := values.get("stack_kept")) else None,
             repeats_jobs=flag(values, "stack_repeats_jobs"),
+            backup_asked=self._backup_asked,
+            has_backups="volume_backup_repository" in values.raw
+            or any(self.hosts.facts(name).get("backups") for name in self.run.nodes),
             is_update=pulls and not self.run.services,
             pipeline=whole(values.get("pipeline_number", 0)),
         )
@@ -386,6 +397,12 @@ class Context:
         if entry.outside is None and rehearsal.closes(self.values, entry.folder, self.stack.folder):
             return False
         return entry.outside
+
+    @property
+    def _backup_asked(self) -> bool | None:
+        """The extra variable `backup` of a deploy, or None if it was not typed."""
+        is_typed = self.values.get("release_backup", "") != ""
+        return flag(self.values, "release_backup") if is_typed else None
 
     @property
     def _consent(self) -> Consent:

@@ -17,3 +17,5 @@ release_scaled: false
 release_opens: false
 # Make an open site private again.
 release_closes: false
+# Whether the volumes are backed up first. If it is empty, the definition's backup_before_jobs decides.
+release_backup: ""

@@ -38,6 +38,10 @@ argument_specs:
         type: bool
         default: false
         description: Whether to make an open site private again.
+      release_backup:
+        type: raw
+        default: ""
+        description: Whether to back up the volumes first. If it is empty, the definition decides.
       release_scaled:
         type: bool
         default: false

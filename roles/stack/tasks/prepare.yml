@@ -55,6 +55,11 @@
   loop_control: {label: "{{ item.node }}"}
   delegate_to: "{{ stack_plan.request.config.nodes[item.node] }}"
 
+# Before any service changes, so that a failed backup leaves the stack as it is.
+- name: Prepare | Back up the volumes
+  ansible.builtin.include_tasks: backup.yml
+  when: stack_plan.work.prepare.backup > 0
+
 - name: Prepare | Remove what is in the way of new services
   monsterstack.swarm._stack_obstacles:
     stack: "{{ stack_plan.work.stack }}"

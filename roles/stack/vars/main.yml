@@ -6,6 +6,11 @@ __stack_pause: 5
 # A release that is bad already needs no more waiting, and no smoke test.
 __stack_aborted: "{{ __stack_deployed is failed or __stack_watched.verdict | default('good') != 'good' }}"
 
+# For backup.yml.
+__stack_without_backup: >-
+  No job has run, and no service was changed. To release without a backup, run:
+  ansible-playbook rolling_update.yml -e stack={{ stack_plan.work.stack }} -e backup=false
+
 # For move.yml: its plan, and the one or two nodes that copy, the sender first.
 __stack_move: "{{ __stack_move_plan.move }}"
 __stack_move_nodes: "{{ [__stack_move.sender, __stack_move.receiver] | select | unique }}"

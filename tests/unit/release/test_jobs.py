@@ -179,6 +179,7 @@ def other(*path: str, value: Any) -> dict[str, Any]:
     return document
 
 
+OLDER = other("services", "web", "image", value="app:1")
 # Each row: what is remembered, whether GIVEN is a new release.
 RELEASES: dict[str, tuple[list[dict[str, Any]], bool]] = {
     "the first": ([], True),
@@ -196,6 +197,14 @@ RELEASES: dict[str, tuple[list[dict[str, Any]], bool]] = {
     ),
     "a rollback": (
         [recorded(other("services", "web", "image", value="app:3")), recorded(GIVEN)],
+        False,
+    ),
+    "forward again after a rollback, since which its job may have been undone": (
+        [recorded(OLDER), recorded(GIVEN), recorded(OLDER)],
+        True,
+    ),
+    "back again after that": (
+        [recorded(OLDER), recorded(GIVEN), recorded(OLDER), recorded(GIVEN)],
         False,
     ),
     "recorded when the job was a service": ([{"verdict": "converged", "compose": GIVEN}], False),

@@ -199,7 +199,7 @@ def test_services_are_updated_only_after_their_job_succeeds(tmp_path: Path, fail
     assert done.code == (2 if failing else 0), done.output
     before = [COMPARE, DEPLOY, WAIT, DEPLOY, WAIT, REMOVE]
     after = ["docker_stack", "stack_verdict", "_http_smoke", RECORD, REMOVE]
-    assert done.order(*HANDED) == before + ([] if failing else after)
+    assert done.order(*HANDED) == before + ([RECORD] if failing else after)
     texts = [call["seen"]["compose"][1] for call in done.deployments]
     assert texts[:2] == ["{db}", "{migrate}"]
     assert texts[2:] == ([] if failing else [plan["text"]])
@@ -210,7 +210,7 @@ def test_services_are_updated_only_after_their_job_succeeds(tmp_path: Path, fail
     assert int(done.of(WAIT)[1]["args"]["timeout"]) == 3600
     assert "migrate | 3 tables made" in done.output
     (release,) = written(tmp_path)
-    ending = ("failed", None) if failing else ("converged", 2)
+    ending = ("failed" if failing else "converged", 2)
     assert (release["verdict"], release["number"], list(release["services"])) == (
         *ending,
         ["migrate"],
@@ -296,7 +296,7 @@ def test_a_failed_job_rolls_back_the_services_updated_before_it(tmp_path: Path) 
     assert done.code == 2, done.output
     texts = [call["seen"]["compose"][1] for call in done.deployments]
     assert texts == ["{db}", "{migrate}", LAST["handed_over"]]
-    assert done.order(*HANDED)[-4:] == [REMOVE, *PUT_BACK]
+    assert done.order(*HANDED)[-5:] == [REMOVE, RECORD, *PUT_BACK]
     (release,) = written(tmp_path)
     assert (release["verdict"], release["put_back"]["number"]) == ("failed", 1)
 
