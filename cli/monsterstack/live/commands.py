@@ -155,10 +155,13 @@ def run(**params: Any) -> None:
 
     The task has the service's image, environment, secrets, volumes and networks. It is removed
     afterwards, also after Ctrl-C. Piped input is rejected: use exec for it.
+
+    SERVICE may be a job, such as a migration. With --release, the task has that release's image and
+    settings, also if the release has failed. Secrets and changed variables have today's values.
     """
     from . import one_off
 
-    sys.exit(one_off.run(_cluster(params), params["service"], params["cmd"]))
+    sys.exit(one_off.run(_cluster(params), params["service"], params["cmd"], params["release"]))
 
 
 def forward(**params: Any) -> None:
@@ -259,6 +262,8 @@ def download(**params: Any) -> None:
 
 def builders() -> dict[str, Callable[[], click.Command]]:
     command = click.Argument(["cmd"], nargs=-1, required=True, metavar="-- CMD...")
+    text = "the number of the recorded release whose image to run"
+    release = click.Option(["--release"], type=click.IntRange(1), metavar="N", help=text)
     ports = click.Argument(["ports"], metavar="[LOCAL:]PORT")
     ended = click.Option(["-a", "--all"], is_flag=True, help="also lists all ended tasks")
     view = [
@@ -269,7 +274,7 @@ def builders() -> dict[str, Callable[[], click.Command]]:
         "exec": Exec,
         "logs": Logs,
         "shell": partial(LiveCommand, shell, _node_option()),
-        "run": partial(LiveCommand, run, command),
+        "run": partial(LiveCommand, run, command, release),
         "forward": partial(LiveCommand, forward, ports, _node_option()),
         "ps": partial(LiveCommand, ps, ended, *view, needs_service=False),
         "volume files": partial(SnapshotCommand, files, click.Argument(["path"], required=False)),

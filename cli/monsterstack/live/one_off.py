@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 import click
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import containers
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import modes, references
 
 from .cluster import Api, Cluster, first_result
@@ -20,14 +21,21 @@ NO_INPUT = "run cannot pass input to its command. Use exec, or discard the input
 INPUT_SECONDS = 1.0
 
 
-def run(cluster: Cluster, service: str, command: Sequence[str]) -> int:
+def run(cluster: Cluster, service: str, command: Sequence[str], release: int | None = None) -> int:
     """Return the command's exit code."""
     manager, services = cluster.manager()
-    original = cluster.select(services, service)[service]
-    tasks = manager.get("/tasks", filters={"service": [original["ID"]]})
-    node = choose_node(tasks, manager.get("/nodes"))
-    spec = job_spec(original["Spec"], command, node)
-    headers = {} if node else _login_header(cluster, spec["TaskTemplate"]["ContainerSpec"]["Image"])
+    running = cluster.select(services)
+    recorded = None
+    if release or service not in running:
+        recorded = _recorded_spec(manager, cluster.stack, running, service, release)
+    original = recorded or cluster.select(services, service)[service]["Spec"]
+    node = None
+    if service in running:
+        tasks = manager.get("/tasks", filters={"service": [running[service]["ID"]]})
+        node = choose_node(tasks, manager.get("/nodes"))
+    spec = job_spec(original, command, node)
+    image = spec["TaskTemplate"]["ContainerSpec"]["Image"]
+    headers = {} if node and not recorded else _login_header(cluster, image)
     if has_input(INPUT_SECONDS):
         raise click.UsageError(NO_INPUT)
     container = _await_start(manager, manager.call("create_service", spec=spec, headers=headers))
@@ -45,6 +53,23 @@ def run(cluster: Cluster, service: str, command: Sequence[str]) -> int:
         note(f"Error: the command has run without its input. {NO_INPUT}")
         return code or click.UsageError.exit_code
     return code
+
+
+def _recorded_spec(
+    manager: Session, stack: str, running: dict[str, Api], service: str, release: int | None
+) -> Api | None:
+    """Return a service's Spec in a release, or without one that of a job. Else return None."""
+    from ansible_collections.monsterstack.swarm.plugins.module_utils.records import stored
+
+    from .recorded import History
+
+    configs = manager.get("/configs")
+    own = containers.by_stack(configs).get(stack, {}).values()
+    history = History(stack, stored.read_records(own), running)
+    if not (release or history.has_job(service)):
+        return None
+    objects = {"configs": configs, "secrets": manager.get("/secrets")}
+    return {"Name": f"{stack}_{service}", "TaskTemplate": history.task(service, release, objects)}
 
 
 def choose_node(tasks: Sequence[Api], nodes: Sequence[Api]) -> str | None:

@@ -37,6 +37,7 @@ from monsterstack.live.inventory import Inventory, cache_file
 from monsterstack.live.resolve.action_plugins.connection_settings import is_static
 from monsterstack.live.ssh import Host, LoginError, Session
 from monsterstack.project import Project
+from tests.specimens.files import loaded
 from tests.unit.cli import test_main
 from tests.unit.cli.test_main import write
 from tests.unit.cli.test_terminal import MAIN, PATIENCE, ROOT
@@ -337,6 +338,17 @@ def test_arguments_keep_their_line_breaks(start, created, name):
     assert process.wait() == 0, process.stderr.read()
     (body,) = created
     assert (body.get("Cmd") or body["TaskTemplate"]["ContainerSpec"]["Args"]) == words
+
+
+@pytest.mark.parametrize(
+    ("option", "image"), [("--release 2", "migrations:2"), ("", "migrations:1")]
+)
+def test_run_starts_a_job_that_has_no_service(start, engine, created, option, image):
+    engine.routes |= {"/configs": loaded(9, "jobs.json")["configs"], "/secrets": []}
+    process = start(f"run {option} migrate -- alembic downgrade 0002", stdin=subprocess.DEVNULL)
+    assert process.wait() == 0, process.stderr.read()
+    container = created[0]["TaskTemplate"]["ContainerSpec"]
+    assert (container["Image"], container["Args"]) == (image, ["alembic", "downgrade", "0002"])
 
 
 @pytest.mark.parametrize("source", ["file", "closed pipe", "open pipe"])
