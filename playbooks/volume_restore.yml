@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/volume_restore.yml -e stack=shop [-e volume=data] [-e snapshot=ID | -e archive=FILE]:
+# ansible-playbook playbooks/volume_restore.yml -e stack=shop [-e volume=data] [-e snapshot=ID | -e before_release=N | -e archive=FILE]:
 # restores volumes into the running cluster, and keeps the data that they had. If it is interrupted, run it again.
 - name: Run preflight
   ansible.builtin.import_playbook: preflight.yml
@@ -62,6 +62,7 @@
           stamp: "{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}"
           volume: "{{ volume | default('') | string }}"
           snapshot: "{{ snapshot | default('') | string }}"
+          before_release: "{{ before_release | default(0) | int }}"
           again: "{{ again | default(false) | bool }}"
           from_cluster: "{{ from_cluster | default('') | string }}"
           founded: "{{ __listed.founded }}"

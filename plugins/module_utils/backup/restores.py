@@ -200,6 +200,7 @@ class Request:
     joined: float = 0
     from_cluster: str = ""
     is_copy: bool = False  # the snapshots are another stack's
+    before_release: int = 0
 
 
 @dataclass
@@ -237,6 +238,7 @@ def sources_of(snapshots: Sequence[Api]) -> list[Source]:
             stack=snapshot.get("stack", ""),
             path=snapshot.get("path", ""),
             is_dump=bool(snapshot.get("dump")),
+            before=snapshot.get("before", 0),
             **{key: snapshot[key] for key in LINEAGE if key in snapshot},
         )
         for snapshot in snapshots
@@ -287,7 +289,7 @@ def plan(
             else one
             for one in sources
         ]
-    if problem := _cluster_error(request, sources):
+    if problem := _cluster_error(request, sources) or _release_error(request, sources):
         result.errors.append(problem)
         return result
     by_id, sources = _is_id(request.snapshot, sources), selected(request, sources)
@@ -297,6 +299,7 @@ def plan(
     }
     if not any(copies.values()):
         when = f" for snapshot={request.snapshot}" if request.snapshot else ""
+        when += f" from before release {request.before_release}" if request.before_release else ""
         result.errors.append(
             f"There is no backup of {', '.join(chosen)}{when}. To list the snapshots: "
             "ansible-playbook playbooks/volume_backup.yml -e do=list"
@@ -342,8 +345,29 @@ def _cluster_error(request: Request, sources: Sequence[Source]) -> str:
     )
 
 
+def _before_releases(request: Request, sources: Sequence[Source]) -> list[Source]:
+    """Return the snapshots that the stack's releases took. Each cluster counts its own releases."""
+    cluster = request.from_cluster or THIS
+    own = (one for one in sources if one.before and one.stack == request.stack)
+    return [one for one in own if is_of(one, cluster, request.cluster)]
+
+
+def _release_error(request: Request, sources: Sequence[Source]) -> str:
+    """Return an error unless before_release is unset or names a release that took a backup."""
+    known = sorted({one.before for one in _before_releases(request, sources)})
+    if request.before_release in (0, *known):
+        return ""
+    return (
+        f"{request.stack} has no backup from before release {request.before_release}. Releases "
+        f"with one: {', '.join(map(str, known)) or 'none'}. To restore a scheduled backup, pass a "
+        "time before the release began: -e snapshot=TIME"
+    )
+
+
 def selected(request: Request, sources: Sequence[Source]) -> list[Source]:
-    """Return the sources that the extra variables snapshot and from_cluster allow."""
+    """Return the sources that snapshot, before_release and from_cluster allow."""
+    if number := request.before_release:
+        return [one for one in _before_releases(request, sources) if one.before == number]
     allowed = [one for one in sources if is_of(one, request.from_cluster, request.cluster)]
     if _is_id(request.snapshot, sources):
         return [one for one in allowed if one.id.startswith(request.snapshot)]
@@ -469,6 +493,14 @@ def _choose(request: Request, ranked: Sequence[Source], node: Node, name: str, l
     """Choose the copy of a volume to restore; `last` is the mark of its last restore."""
     if ranked[-1].file or _is_id(request.snapshot, ranked):
         return Choice(ranked[-1])
+    if request.before_release:
+        # An interrupted release gets no record, so the next one has the same number.
+        newest = max(ranked, key=lambda one: one.time)
+        earlier = [one for one in ranked if one.host == newest.host and one.time < newest.time]
+        if not earlier:
+            return Choice(newest)
+        other = max(earlier, key=lambda one: one.time)
+        return Choice(newest, f"an earlier attempt at that release took {other}.")
     target = Target(
         request.cluster,
         request.joined if request.joined and not request.from_cluster else math.inf,

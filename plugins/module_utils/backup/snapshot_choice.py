@@ -30,6 +30,7 @@ class Source:
 
     Its `cluster` has used the repository since `joined`. The volume was created at `born`, and got
     earlier data at `restored`; 0 is unknown or never. Only a `tagged` snapshot records these.
+    A release that took the snapshot before its jobs has its number in `before`.
     """
 
     id: str
@@ -47,6 +48,7 @@ class Source:
     restored: int = 0
     empty: bool = False
     tagged: bool = False
+    before: int = 0
 
     def __str__(self) -> str:
         if self.file:

@@ -355,9 +355,11 @@ def _recover(asked: Asked) -> list[str]:
 
 
 def _volume_restore(asked: Asked) -> list[str]:
-    for word in ("snapshot", "from_cluster"):
+    for word in ("snapshot", "from_cluster", "before_release"):
         if word in asked.typed and "archive" in asked.typed:
             return [f"{word} and archive are two sources: pass one of them."]
+    if "snapshot" in asked.typed and "before_release" in asked.typed:
+        return ["snapshot and before_release are two sources: pass one of them."]
     try:
         parts.check_snapshot(str(asked.typed.get("snapshot", "")))
     except parts.PartError as problem:

@@ -2,6 +2,7 @@
 
 import shutil
 import tarfile
+from dataclasses import replace
 
 import pytest
 
@@ -70,6 +71,9 @@ NEW = Source("bbbbbbbb01", "shop_data", "w1", 2 * DAY, 2 * DAY)
 MOVED = Source("cccccccc01", "shop_data", "w2", 3 * DAY, 3 * DAY)
 LEFT_BEHIND = Source("dddddddd01", "shop_data", "w1", 4 * DAY, 2 * DAY)
 RESTORED = {"w1": copy(restored={"source": NEW.id, "time": 5})}
+BEFORE = replace(OLD, stack="shop", cluster="c1", before=7)
+BEFORE_7 = {"before_release": 7, "cluster": "c1"}
+FOREIGN = replace(NEW, stack="shop", cluster="c0", before=7)
 
 # The sources, what else is so, and the source that each host gets.
 PLANS = {
@@ -77,6 +81,10 @@ PLANS = {
     "by its short name": ([NEW], {"volume": "data"}, {"w1": NEW}),
     "by its ID": ([OLD, NEW], {"snapshot": "aaaaaaaa"}, {"w1": OLD}),
     "the last of a day": ([OLD, NEW], {"snapshot": "1970-01-02"}, {"w1": OLD}),
+    "before a release": ([BEFORE, replace(NEW, cluster="c1")], BEFORE_7, {"w1": OLD}),
+    "before this cluster's release": ([BEFORE, FOREIGN], BEFORE_7, {"w1": OLD}),
+    "before a lost cluster's": ([BEFORE, FOREIGN], BEFORE_7 | {"from_cluster": "c0"}, {"w1": NEW}),
+    "before its last attempt": ([BEFORE, replace(FOREIGN, cluster="c1")], BEFORE_7, {"w1": NEW}),
     "where the service runs now": ([NEW], {"on": ["w2"]}, {"w2": NEW}),
     "not an old copy's later snapshot": ([MOVED, LEFT_BEHIND], {"on": ["w2"]}, {"w2": MOVED}),
     "each node its own": ([NEW, MOVED], {"on": ["m1", "w1", "w2"]}, {"w1": NEW, "w2": MOVED}),
@@ -107,6 +115,11 @@ def test_each_node_restores_the_expected_snapshot(sources, given, expected):
     got = {host: one["source"] for host, (one,) in plan.hosts.items()}
     assert got == {host: source.id for host, source in expected.items()}
     assert plan.stop == plan.start == (["shop_db"] if expected else [])
+
+
+def test_a_release_without_a_backup_restores_nothing():
+    plan = planned([BEFORE, NEW], before_release=8, cluster="c1")
+    assert (plan.hosts, "Releases with one: 7." in plan.errors[0]) == ({}, True)
 
 
 REFUSED = {
