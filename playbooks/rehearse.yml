@@ -28,11 +28,14 @@
             state: taken
             wait: "{{ __lock_wait }}"
 
-        - name: Request the routes with production's images, and return to the new ones
+        - name: Send the requests with production's images, and return to the new ones
           monsterstack.swarm._rehearsal_return:
             stack: "{{ __stack }}"
             original: "{{ lookup('monsterstack.swarm._stack_file', __stack, folder=true) | basename }}"
             seconds: "{{ __rehearsal_release.seconds }}"
+            smoke: "{{ lookup('monsterstack.swarm._context', 'smoke_from_nodes') }}"
+          vars:
+            ansible_no_target_syslog: true  # a form may have a password
           register: __rehearsed
 
         - name: Unlock the stack

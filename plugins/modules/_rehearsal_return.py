@@ -25,6 +25,10 @@ options:
     description: The duration of each job and service in the instance's release.
     type: dict
     required: true
+  smoke:
+    description: The options of C(_http_smoke), with the addresses that this host reaches.
+    type: dict
+    default: {}
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
@@ -43,6 +47,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.diagnostics import rehearsal
 from ..module_utils.diagnostics.rehearsal import Rehearsal
+from ..module_utils.diagnostics.rehearsal_smoke import SmokeTests
 from ..module_utils.edge.route_requests import Client
 from ..module_utils.edge.route_site import Site
 from ..module_utils.engine import progress
@@ -89,7 +94,7 @@ def responses(engine: Engine, stack: str) -> list[RouteResult]:
     ]
 
 
-def run(engine: Engine, params: Api) -> Rehearsal:
+def run(engine: Engine, params: Api, smoke: Api) -> Rehearsal:
     stack, keep = params["stack"], Renewal(engine, params["lock_owner"]).keep
     records, _ids, production = look_at_releases(engine, params["original"])
     if not (current := current_record(records)):
@@ -98,17 +103,19 @@ def run(engine: Engine, params: Api) -> Rehearsal:
     jobs = {name: seconds for name, seconds in params["seconds"].items() if name not in staging}
     if not (images := rehearsal.production_images(staging, production)):
         return Rehearsal(current["number"], jobs, None, has_other_images=False)
-    new = responses(engine, stack)
+    new, smoke_tests = responses(engine, stack), SmokeTests(smoke, keep)
+    smoke_tests.note_targets()
     try:
         progress.event(f"trying production's images in {', '.join(images)}")
         failed = switch(engine, stack, images, keep)
         # After a failed start, Swarm may have rolled back, and the new images would respond.
         old = [] if failed else responses(engine, stack)
+        tests = [] if failed else smoke_tests.repeat()
     finally:
         progress.event("returning to the new images")
         for line in switch(engine, stack, {name: staging[name]["image"] for name in images}, keep):
             progress.event(line)
-    return rehearsal.judged(current["number"], jobs, failed, new, old, images)
+    return rehearsal.judged(current["number"], jobs, failed, new, old, images, tests)
 
 
 def main() -> None:
@@ -117,12 +124,14 @@ def main() -> None:
             "stack": {"type": "str", "required": True},
             "original": {"type": "str", "required": True},
             "seconds": {"type": "dict", "required": True},
+            "smoke": {"type": "dict", "default": {}},
             "lock_owner": {"type": "dict"},
             **ENGINE_OPTIONS,
         }
     )
+    smoke = module.params.pop("smoke")  # it has passwords, and a result repeats the parameters
     try:
-        result = run(Engine(module.params["docker_host"]), module.params)
+        result = run(Engine(module.params["docker_host"]), module.params, smoke)
     except (EngineError, LockLostError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=True, rehearsal=asdict(result), result=result.lines())

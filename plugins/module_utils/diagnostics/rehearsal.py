@@ -12,6 +12,28 @@ from ..model.api import Api
 from ..records.history import same_image
 from ..rollout.route_result import RouteResult, State
 
+# Production's release may simply lack a page that the new one adds.
+MISSING_PAGE = ("status 404 ", "status 405 ")
+
+
+@dataclass(frozen=True)
+class SmokeTest:
+    """One of definition.yml's `smoke`. `problem` is how it fails with production's images."""
+
+    name: str
+    problem: str = ""
+    was_tried: bool = True  # it is tried only if it passes with the new images
+    expects_success: bool = True
+
+    @property
+    def doubt(self) -> str:
+        """Why the test says nothing about a rollback, or "" if it does."""
+        if not self.was_tried:
+            return f"The smoke test {self.name} could not be tried from a manager."
+        if self.problem.startswith(MISSING_PAGE):
+            return f"The smoke test {self.name} finds no such page with production's images."
+        return ""
+
 
 @dataclass(frozen=True)
 class Rehearsal:
@@ -20,10 +42,11 @@ class Rehearsal:
     release: int  # production's
     jobs: dict[str, float]  # their seconds
     can_roll_back: bool | None
-    requested: list[str] = field(default_factory=list)  # the URLs that gave a 2xx
+    requested: list[str] = field(default_factory=list)  # the URLs and smoke tests that gave a 2xx
     problems: list[str] = field(default_factory=list)
     has_other_images: bool = True
     unproven: list[str] = field(default_factory=list)  # routed services without evidence
+    doubts: list[str] = field(default_factory=list)  # smoke tests without evidence
 
     def lines(self) -> list[str]:
         seconds = max(1, round(sum(self.jobs.values())))
@@ -31,6 +54,8 @@ class Rehearsal:
         release = f"Release {self.release}"
         if not self.has_other_images:
             return [f"{timed} {release} has the same images, so there is no rollback to try."]
+        if self.can_roll_back is None and self.doubts:
+            return [*self.doubts, f"{timed} {release} starts after it, but may not work."]
         if self.can_roll_back is None:
             what = f"its {', '.join(self.unproven)}" if self.requested else "it"
             verb = "work" if self.requested and len(self.unproven) > 1 else "works"
@@ -64,6 +89,7 @@ def judged(
     new: Sequence[RouteResult],
     old: Sequence[RouteResult],
     tried: Collection[str] | None = None,
+    smoke: Sequence[SmokeTest] = (),
 ) -> Rehearsal:
     """`failed` describes the services that did not start with production's images.
 
@@ -80,9 +106,21 @@ def judged(
     routed = {result.service for result in old if tried is None or result.service in tried}
     unchecked = {result.service for result in old if result.state is State.UNCHECKED}
     unproven = sorted(unchecked | (routed - {result.service for result in good}))
-    verdict = False if problems else True if good and not unproven else None
-    requested = [result.url for result in good]
-    return Rehearsal(release, dict(jobs), verdict, requested, problems, unproven=unproven)
+    problems += [
+        f"The smoke test {test.name} fails with production's images: {test.problem}."
+        for test in smoke
+        if test.problem and not test.doubt
+    ]
+    doubts = [test.doubt for test in smoke if test.doubt]
+    passed = [test for test in smoke if test.expects_success and not (test.problem or test.doubt)]
+    # With several routed services, nothing tells which of them a smoke test has reached.
+    if passed and len({result.service for result in old}) == 1:
+        unproven = []
+    requested = [result.url for result in good] + [f"the smoke test {one.name}" for one in passed]
+    verdict = False if problems else True if requested and not (unproven or doubts) else None
+    return Rehearsal(
+        release, dict(jobs), verdict, requested, problems, unproven=unproven, doubts=doubts
+    )
 
 
 def _is_success(result: RouteResult) -> bool:
