@@ -150,7 +150,7 @@ command_groups:
     exec:
       examples: [exec web -- ls -l /app]
       details: The task may be on any node. For a task of its own, as for a long job, use 'run'.
-    run: {examples: [run web -- ./manage.py clearsessions]}
+    run: {examples: [run web -- ./manage.py clearsessions, run --release 13 migrate -- alembic downgrade 0002]}
     forward: {examples: ["forward db 15432:5432"]}
     jobs: {examples: [jobs, jobs logs invoices, jobs run invoices]}
     probe:
@@ -441,6 +441,11 @@ words:
     kind: bool
     default: false
     help: gives the running release today's variables and secrets, and changes nothing else
+    playbooks: [rolling_update.yml]
+  backup:
+    kind: bool
+    scoped: true
+    help: backs up the stack's volumes before the release's jobs; by default as `backup_before_jobs` says
     playbooks: [rolling_update.yml]
   close:
     kind: bool
@@ -779,7 +784,7 @@ words:
     kind: whole
     least: 1
     help: the number of the release whose jobs the restore undoes
-    playbooks: [postgres.yml]
+    playbooks: [postgres.yml, volume_restore.yml]
   job:
     kind: text
     help: the scheduled service, with or without its stack's name

@@ -20,15 +20,23 @@ options:
       - V(stop) stops all timers and jobs.
       - V(run) runs O(jobs) now, as their timers do, and waits for them.
       - V(stack) backs up the volumes of O(stack).
+      - V(before) backs up one O(part) of them for O(release), and returns the names as C(saved).
       - V(prove) runs a backup and a drill, unless the last of each has succeeded.
       - V(preflight) lists the data that no backup takes. The node notes which host folders services
         write to, so that it still backs them up when the services are stopped.
     type: str
-    choices: [install, schedule, stop, run, stack, prove, preflight]
+    choices: [install, schedule, stop, run, stack, before, prove, preflight]
     required: true
   stack:
     description: The stack.
     type: str
+  release:
+    description: The number of the release.
+    type: int
+  part:
+    description: The volumes with a database, or the others.
+    type: str
+    choices: [databases, files]
   config:
     description: The configuration, as JSON.
     type: str
@@ -71,6 +79,7 @@ gaps:
   elements: dict
 """
 
+import json
 import os
 import time
 from typing import Any
@@ -152,6 +161,13 @@ def back_up_stack(stack: str, dry: bool) -> dict[str, Any]:
     return {"changed": True}
 
 
+def back_up_before(stack: str, release: int, part: str) -> dict[str, Any]:
+    progress.status(f"backing up the {part} of {stack}")
+    output = node_program.program("before", stack, str(release), part)
+    saved = json.loads(output.splitlines()[-1])
+    return {"changed": bool(saved), "saved": saved}
+
+
 def loss() -> str:
     return node_loss.cost(node_program.site(), node_program.status("backup").get("hours", 0))
 
@@ -204,6 +220,8 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         return {"changed": stop(dry)}
     if params["command"] == "stack":
         return back_up_stack(params["stack"], dry)
+    if params["command"] == "before" and not dry:
+        return back_up_before(params["stack"], params["release"], params["part"])
     if params["command"] == "prove":
         return prove(dry)
     if params["command"] == "preflight":
@@ -220,10 +238,15 @@ def main() -> None:
         argument_spec={
             "command": {
                 "type": "str",
-                "choices": ["install", "schedule", "stop", "run", "stack", "prove", "preflight"],
+                "choices": [
+                    *("install", "schedule", "stop", "run", "stack", "before", "prove"),
+                    "preflight",
+                ],
                 "required": True,
             },
             "stack": {"type": "str"},
+            "release": {"type": "int"},
+            "part": {"type": "str", "choices": ["databases", "files"]},
             "config": {"type": "str", "no_log": True},
             "create": {"type": "bool", "default": False},
             "take_over": {"type": "bool", "default": False},

@@ -33,6 +33,7 @@ ROUTE_FAULTS = "route_faults"
 SUMMARY = (
     *("number", "tag", "when", "who", "verdict", "images", "replicas"),
     *("commit", "source", "variables", "restores"),  # a record may lack these
+    *("jobs", "backup"),  # see job_runs.py
 )
 
 

@@ -26,7 +26,7 @@ from .places import (
     readable,
     repository_folders,
 )
-from .repository import ABSENT, SHARED_HOST, TAG, Repository, Snapshot, newest_of
+from .repository import ABSENT, BEFORE, SHARED_HOST, TAG, Repository, Snapshot, newest_of
 from .saving import Source, save
 from .snapshot import pattern
 from .system import LOCK_SECONDS, STATE, BackupError, Json, load, write
@@ -69,10 +69,12 @@ class Turns:
     def __init__(self, repository: Repository, began: int) -> None:
         self.repository, self.began = repository, began
         self.waited = False
+        self.release = ""  # only a snapshot from before this release counts
 
     def taken(self, volume: Volume, snapshots: Sequence[Snapshot]) -> bool:
         since = self.began - self.repository.config["skew"]
-        return any(one.time >= since for one in shared_snapshots(volume, snapshots))
+        recent = (one for one in shared_snapshots(volume, snapshots) if one.time >= since)
+        return any(self.release in ("", one.tags.get(BEFORE)) for one in recent)
 
     def wait(self, volume: Volume) -> list[Snapshot]:
         """The snapshots, when another node has taken the volume or it is this node's turn."""
@@ -123,6 +125,7 @@ class Run:
         self.saved: set[str] = set()
         self.contents: dict[str, dict[Path, str]] = {}
         self.doubts: list[Unproven] = []
+        self.taken: list[str] = []
         self.site = whereabouts.find(self.config["repository"])
 
     def _volumes(self) -> list[Volume]:
@@ -223,6 +226,7 @@ class Run:
         with hooked(hooks, self.config):
             outcome = save(self.repository, source, command, earlier, self.doubts)
         self.lines.append(f"{volume.name}: {outcome}")
+        self.taken.append(volume.name)
 
     def wait_for_other_nodes(self, stack: str) -> None:
         """Wait until a stack's databases on other nodes have their snapshots."""
@@ -282,4 +286,22 @@ def back_up_stack(repository: Repository, stack: str) -> list[str]:
         run.wait_for_other_nodes(stack)
     for volume in others:
         run.take(volume)
+    return errors
+
+
+def back_up_before(repository: Repository, stack: str, release: str, part: str) -> list[str]:
+    """Take a stack's `databases` or its `files` for a release, and print them. Return errors.
+
+    The release asks one node after the other, so no node waits for another one.
+    """
+    errors: list[str] = []
+    run = Run(repository, [], errors)
+    run.turns.waited, run.turns.release = True, release
+    databases, files = run.in_order()
+    tags = [f"{BEFORE}={int(release)}"]
+    tags += [f"{order.BEGAN}={run.began}"] if part == "databases" else []
+    for volume in databases if part == "databases" else files:
+        if volume.stack == stack:
+            run.take(volume, *tags)
+    print(json.dumps(run.taken))
     return errors

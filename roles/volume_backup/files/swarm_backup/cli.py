@@ -3,6 +3,7 @@
 usage: swarm-backup backup | drill | prune   a job; `systemctl start swarm-backup@JOB` runs it too
        swarm-backup due                      starts the backup job, if this hour needs one
        swarm-backup stack STACK              backs up the volumes of one stack
+       swarm-backup before STACK N databases|files   the same before release N, in two parts
        swarm-backup hold STACK [SERVICE...]  postpones these services' dumps for a stack's job, and
                                              prints the one that runs. No SERVICE lifts the hold
        swarm-backup restic ARGUMENT...       restic, with the repository and its password
@@ -44,13 +45,14 @@ from .jobs import (
     clean_up,
     record,
     record_pace,
+    run_for_release,
     run_for_stack,
     run_job,
     start_if_due,
 )
 from .left_out import left_out
 from .ownership import Access, joined
-from .repository import CAUSES, Repository
+from .repository import BEFORE, CAUSES, Repository
 from .system import CONFIG, STATE, BackupError, Json, load, run, write
 from .volumes import remember
 
@@ -82,6 +84,7 @@ def described(repository: Repository) -> Json:
             {
                 **asdict(replace(one, tags={})),
                 "tagged": "cluster" in one.tags,
+                "before": int(one.tags.get(BEFORE, 0)),
                 "site": one.tags.get(whereabouts.TAG, ""),
             }
             for one in listing.snapshots
@@ -107,6 +110,8 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
         return start_if_due()
     if command == "stack":
         return run_for_stack(repository, arguments[0])
+    if command == "before":
+        return run_for_release(repository, *arguments)
     if command == "finish":
         return clean_up(repository)
     if command == "restic":
@@ -156,7 +161,7 @@ def without_repository(command: str, volume: str, root: str, folder: str, *more:
 
 def main(command: str = "", *arguments: str) -> int:
     others = ["finish", "restic", "snapshots", "left-out", "remember", "fetch", "install"]
-    others += ["claim", "take-over", "due", "stack", "hold"]
+    others += ["claim", "take-over", "due", "stack", "before", "hold"]
     if command not in (*JOBS, *others, *WITHOUT_REPOSITORY):
         print(__doc__, file=sys.stderr)
         return 2

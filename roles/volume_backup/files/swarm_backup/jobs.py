@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from . import live_dump, pace
-from .backup import back_up_stack, backup
+from .backup import back_up_before, back_up_stack, backup
 from .drill import DRILL_VOLUME, drill
 from .dumps import discard
 from .engine import docker
@@ -100,6 +100,12 @@ def run_for_stack(repository: Repository, stack: str) -> list[str]:
     with alone():
         problem = repository.claim().value
         return [problem] if problem else back_up_stack(repository, stack)
+
+
+def run_for_release(repository: Repository, stack: str, release: str, part: str) -> list[str]:
+    with alone():
+        problem = repository.claim().value
+        return [problem] if problem else back_up_before(repository, stack, release, part)
 
 
 def clean_up(repository: Repository) -> list[str]:

@@ -12,10 +12,12 @@ from dataclasses import dataclass
 from .container_layers import seconds_of
 from .engine import STACK, docker
 from .lineage import awaited
-from .repository import ABSENT, TAG, Absence, Listing, Repository, Snapshot, newest_of
+from .repository import ABSENT, BEFORE, TAG, Absence, Listing, Repository, Snapshot, newest_of
 from .restored_copies import backup_name
 from .system import STATE, BackupError, load, write
 from .volumes import SYSTEM, is_path, matches, normal, plain_name
+
+BEFORE_SECONDS = 14 * 86400  # the snapshots from before a release stay for at least so long
 
 
 @dataclass(frozen=True)
@@ -159,6 +161,8 @@ def prune(repository: Repository, lines: list[str], _errors: list[str]) -> None:
     surplus = outnumbered(repository, own) | replaced_by_dumps(own, horizon)
     surplus -= inherited(own, founded(), horizon) | {one.id for one in awaited(snapshots)}
     surplus -= {one.id for one in newest_of(own)}  # another cluster's snapshots may outnumber it
+    young = [one for one in own if one.time > time.time() - BEFORE_SECONDS]
+    surplus -= {one.id for one in young if BEFORE in one.tags}
     ids = expired(repository, listing, lines)
     if surplus | ids:
         repository.run("forget", "--quiet", *sorted(surplus | ids))

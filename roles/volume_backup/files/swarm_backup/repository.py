@@ -23,6 +23,7 @@ TAG = "monsterstack.swarm"
 ABSENT = f"{TAG}.absent"  # an empty snapshot whose tags name the volumes that a node no longer has
 OWNER = f"{TAG}.owner"  # an empty snapshot: a swarm's claim to write here
 ACCESS = STATE / "access.json"  # the last result of a claim; the module _volume_backup reads it
+BEFORE = "before"  # this tag has the number of the release whose jobs followed the snapshot
 SHARED_HOST = "shared-storage"  # one series of snapshots, whichever node takes them
 DUMP_VOLUME = "swarm-backup-dump"  # a scratch volume, and the second path of a dump's snapshot
 SPARE_BYTES = 256 * 2**20  # what a restore leaves free for the engine
