@@ -40,6 +40,8 @@ services=$(echo "$all" | grep -vxF "${runs:-none}") || exit 0
 docker service inspect --format 'service {{.Spec.Name}} {{json .Spec}}' $services
 docker service ps --filter desired-state=running --format 'task {{.Name}} {{.ID}}' $services
 """
+# The timers keep a scheduled job's state and logs in configs with this label.
+JOB_STATE = '"monsterstack.swarm.job.service":'
 # A running database rewrites its other files. A replaced database has a new one of these.
 DATABASE = re.compile(r"data (\S+) (?:\S+/)?(?:PG_VERSION|ibdata1) ")
 
@@ -50,6 +52,8 @@ def steady_facts(text, busy=()):
     databases = {found[1] for line in text.splitlines() if (found := DATABASE.match(line))}
     for line in filter(str.strip, text.splitlines()):
         words = line.split()
+        if words[0] == "config" and JOB_STATE in line:
+            continue
         if words[0] != "data":
             facts.add(line)
         elif DATABASE.match(line):
