@@ -37,6 +37,10 @@ snapshots:
   returned: with O(snapshots)
   type: list
   elements: dict
+releases:
+  description: The notes of releases by ID. A snapshot's C(release) is such an ID, or empty.
+  returned: with O(snapshots), unless the node's program is older
+  type: dict
 cluster:
   description:
     - This swarm's ID. Each snapshot has its C(cluster) too, which is empty if it is unknown.

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -45,6 +46,16 @@ def program(*arguments: str) -> str:
     if code:
         raise BackupError(MISSING if code == commands.NOT_STARTED else " ".join(errors.split()))
     return output
+
+
+def note_releases() -> None:
+    """Let the program note a new release in the repository, and do not wait for it.
+
+    PostgreSQL's backup has a migration at once. If this fails, the next backup writes the note.
+    """
+    if os.path.exists(CONFIG):
+        options = ("--quiet", "--no-block", "--collect", "--nice=19", "-p", "RuntimeMaxSec=3600")
+        commands.run(["systemd-run", *options, PROGRAM, "releases"])
 
 
 def status(job: str) -> dict[str, Any]:

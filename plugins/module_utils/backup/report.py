@@ -15,7 +15,7 @@ from ..model.text import table_lines
 from ..model.times import shown_time
 from ..model.units import duration_text
 from ..stackfile import mounts
-from . import node_loss
+from . import node_loss, releases
 from .restores import is_path, plain_name
 from .snapshot_choice import cluster_name
 
@@ -212,6 +212,7 @@ def _awaits_first_backup(repository: Api, volume: Api, own: Sequence[Api], now: 
 
 def snapshot_lines(repository: Api, stack: str = "") -> list[str]:
     """Format the snapshots as a table, by volume and then oldest first. Say if `stack` has none."""
+    numbers = {key: str(note.number) for key, note in releases.noted(repository).items()}
     rows = [
         (
             snapshot["id"][:8],
@@ -221,14 +222,18 @@ def snapshot_lines(repository: Api, stack: str = "") -> list[str]:
             + "".join(f" ({key})" for key in ("dump", "unproven") if snapshot.get(key)),
             snapshot["host"],
             cluster_name(snapshot.get("cluster", ""), repository.get("cluster") or "unknown"),
+            numbers.get(snapshot.get("release", ""), "unknown"),
         )
         for snapshot in sorted(
             repository["snapshots"], key=lambda snapshot: (snapshot["stack"], snapshot["volume"])
         )
     ]
+    noted = [f"  {line}" for line in releases.listing_lines(repository)]
+    noted = noted and ["Releases:", *noted]
     if not rows:
-        return [f"The repository has no snapshots yet. To back up now: {BY_HAND}"]
-    lines = table_lines([("SNAPSHOT", "TIME (UTC)", "STACK", "VOLUME", "FROM", "CLUSTER"), *rows])
+        return [*noted, f"The repository has no snapshots yet. To back up now: {BY_HAND}"]
+    head = ("SNAPSHOT", "TIME (UTC)", "STACK", "VOLUME", "FROM", "CLUSTER", "RELEASE")
+    lines = [*table_lines([head, *rows]), *noted]
     if stack and all(snapshot["stack"] != stack for snapshot in repository["snapshots"]):
         lines.append(f"The stack {stack} has no snapshot. Those above are of other stacks.")
     return lines

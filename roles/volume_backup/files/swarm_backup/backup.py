@@ -11,7 +11,7 @@ from dataclasses import asdict
 from pathlib import Path
 from urllib.parse import quote
 
-from . import order, outside_volumes, whereabouts
+from . import order, outside_volumes, releases, whereabouts
 from .engine import docker
 from .hooks import finish, hooked, stack_settings
 from .left_out import left_out
@@ -117,6 +117,10 @@ class Run:
         self.node, self.began = platform.node(), int(time.time())
         self.listed = docker("GET", "/volumes")["Volumes"] or ()
         self.volumes = self._volumes()
+        try:
+            releases.note(repository)
+        except (BackupError, OSError) as error:
+            errors.append(f"the releases' records: {error}")
         self.snapshots, self.turns = repository.snapshots(), Turns(repository, self.began)
         self.folders = {one.volume for one in self.snapshots if is_path(one.volume)}
         # The retention goes by path, so a folder's second name would cost the first its snapshots.

@@ -8,6 +8,7 @@ usage: swarm-backup backup | drill | prune   a job; `systemctl start swarm-backu
        swarm-backup restic ARGUMENT...       restic, with the repository and its password
        swarm-backup finish                   runs `after` commands that a killed backup left
        swarm-backup snapshots                the snapshots of all clusters, as JSON
+       swarm-backup releases                 notes in the repository which release each stack runs
        swarm-backup claim                    tests whether this swarm may write to the repository
        swarm-backup take-over                lets it write to the repository of the swarm before it
        swarm-backup left-out [PATTERNS]      the data that no backup takes, as JSON. PATTERNS is
@@ -34,7 +35,7 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import NoReturn
 
-from . import archives, copies, live_dump, upgrade, whereabouts
+from . import archives, copies, live_dump, releases, upgrade, whereabouts
 from .dumps import restore
 from .engine import docker
 from .jobs import (
@@ -77,15 +78,18 @@ def install(repository: Repository, create: bool) -> None:
 def described(repository: Repository) -> Json:
     """Return the snapshots of all clusters, and this swarm's place among those."""
     listing, cluster = repository.listing(), repository.member.cluster
+    notes = releases.of_snapshots(listing.snapshots, listing.notes)
     return {
         "snapshots": [
             {
                 **asdict(replace(one, tags={})),
                 "tagged": "cluster" in one.tags,
                 "site": one.tags.get(whereabouts.TAG, ""),
+                "release": notes.get(one.id, ""),
             }
             for one in listing.snapshots
         ],
+        "releases": {one.id: {**one.state, "cluster": one.cluster} for one in listing.notes},
         "cluster": cluster,
         "joined": joined(listing.writers).get(cluster, 0),
         "writes": repository.access(listing) is Access.OWNER,
@@ -121,6 +125,8 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
         print(json.dumps([asdict(one) for one in left_out(patterns)]))
     elif command == "hold":
         print(live_dump.hold(arguments[0], arguments[1:]))
+    elif command == "releases":
+        releases.note(repository)
     elif command == "remember":
         remember(docker("GET", "/containers/json?all=true"))
     elif command == "fetch":
@@ -156,7 +162,7 @@ def without_repository(command: str, volume: str, root: str, folder: str, *more:
 
 def main(command: str = "", *arguments: str) -> int:
     others = ["finish", "restic", "snapshots", "left-out", "remember", "fetch", "install"]
-    others += ["claim", "take-over", "due", "stack", "hold"]
+    others += ["claim", "take-over", "due", "stack", "hold", "releases"]
     if command not in (*JOBS, *others, *WITHOUT_REPOSITORY):
         print(__doc__, file=sys.stderr)
         return 2

@@ -9,6 +9,7 @@ import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from . import releases
 from .container_layers import seconds_of
 from .engine import STACK, docker
 from .lineage import awaited
@@ -16,6 +17,8 @@ from .repository import ABSENT, TAG, Absence, Listing, Repository, Snapshot, new
 from .restored_copies import backup_name
 from .system import STATE, BackupError, load, write
 from .volumes import SYSTEM, is_path, matches, normal, plain_name
+
+RECENT_SECONDS = 2 * 86400  # longer than a backup takes
 
 
 @dataclass(frozen=True)
@@ -151,6 +154,16 @@ def outnumbered(repository: Repository, own: Sequence[Snapshot]) -> set[str]:
     return surplus
 
 
+def unneeded_notes(listing: Listing, staying: Sequence[Snapshot], cluster: str) -> set[str]:
+    """Return the IDs of the releases' notes that no snapshot and no stack needs any more."""
+    gone: set[tuple[str, str]] = set()
+    with contextlib.suppress(BackupError):
+        stacks = read_swarm(cluster).stacks
+        gone = {(cluster, one.state["stack"]) for one in listing.notes}
+        gone -= {(cluster, stack) for stack in stacks}
+    return releases.unneeded(listing.notes, staying, gone, time.time() - RECENT_SECONDS)
+
+
 def prune(repository: Repository, lines: list[str], _errors: list[str]) -> None:
     """Applies the retention to each volume's snapshots, of all nodes of this swarm."""
     listing, cluster = repository.latest(), repository.member.cluster
@@ -160,8 +173,9 @@ def prune(repository: Repository, lines: list[str], _errors: list[str]) -> None:
     surplus -= inherited(own, founded(), horizon) | {one.id for one in awaited(snapshots)}
     surplus -= {one.id for one in newest_of(own)}  # another cluster's snapshots may outnumber it
     ids = expired(repository, listing, lines)
-    if surplus | ids:
-        repository.run("forget", "--quiet", *sorted(surplus | ids))
+    staying = [one for one in snapshots if one.id not in surplus and one.id not in ids]
+    if forgotten := surplus | ids | unneeded_notes(listing, staying, cluster):
+        repository.run("forget", "--quiet", *sorted(forgotten))
     if ids:
         reports = f"{ABSENT},cluster={cluster}" if cluster else ABSENT
         repository.run("forget", "--quiet", "--tag", reports, "--group-by", "host", "--keep-last=1")

@@ -22,6 +22,7 @@ from .system import LOCK_SECONDS, ROOT, STATE, BackupError, Json, load, run, wri
 TAG = "monsterstack.swarm"
 ABSENT = f"{TAG}.absent"  # an empty snapshot whose tags name the volumes that a node no longer has
 OWNER = f"{TAG}.owner"  # an empty snapshot: a swarm's claim to write here
+RELEASE = f"{TAG}.release"  # an empty snapshot whose tag has a stack's release; see releases.py
 ACCESS = STATE / "access.json"  # the last result of a claim; the module _volume_backup reads it
 SHARED_HOST = "shared-storage"  # one series of snapshots, whichever node takes them
 DUMP_VOLUME = "swarm-backup-dump"  # a scratch volume, and the second path of a dump's snapshot
@@ -103,12 +104,22 @@ class Absence:
 
 
 @dataclass(frozen=True)
+class Note:
+    """A manager's report of what a stack runs. `state` is from releases.states."""
+
+    id: str
+    cluster: str
+    state: Json
+
+
+@dataclass(frozen=True)
 class Listing:
     """What all clusters have stored, oldest first."""
 
     snapshots: Sequence[Snapshot]
     absences: Sequence[Absence]
     writers: Sequence[Writer]
+    notes: Sequence[Note] = ()
 
 
 def listing_of(entries: Iterable[Json]) -> Listing:
@@ -124,13 +135,15 @@ def listing_of(entries: Iterable[Json]) -> Listing:
     parsed.sort(key=lambda row: row[0].time)
     writers = [row[0] for row in parsed]
     claims, began = [one for one in writers if one.since], joined(writers)
-    snapshots, absences = [], []
+    snapshots, absences, notes = [], [], []
     for writer, one, tags in parsed:
         cluster = cluster_of(writer, claims)
         if ABSENT in one["tags"]:
             names = [tag.partition("=")[2] for tag in one["tags"] if tag.startswith("volume=")]
             absent = frozenset(map(unquote, names))
             absences.append(Absence(writer.node, writer.time, absent, cluster))
+        elif RELEASE in one["tags"]:
+            notes.append(Note(one["id"], cluster, json.loads(unquote(tags["release"]))))
         elif TAG in one["tags"]:
             path, *dump = sorted(one["paths"], key=lambda path: DUMP_VOLUME in Path(path).parts)
             snapshots.append(
@@ -153,7 +166,7 @@ def listing_of(entries: Iterable[Json]) -> Listing:
                     unproven=unquote(tags.get("unproven", "")),
                 )
             )
-    return Listing(snapshots, absences, writers)
+    return Listing(snapshots, absences, writers, notes)
 
 
 def newest_of(snapshots: Sequence[Snapshot]) -> list[Snapshot]:
@@ -242,7 +255,7 @@ class Repository:
 
     def listing(self) -> Listing:
         """Read the snapshots of all clusters."""
-        tags = [f"--tag={tag}" for tag in (TAG, ABSENT, OWNER)]
+        tags = [f"--tag={tag}" for tag in (TAG, ABSENT, OWNER, RELEASE)]
         return listing_of(json.loads(self.read("snapshots", "--json", *tags)) or ())
 
     def access(self, listing: Listing) -> Access:
