@@ -27,8 +27,10 @@ from .stored import FORMAT, Record, current_record
 # Records that differ only in these keys describe the same release.
 INCIDENTAL = (
     *("number", "when", "who", "commit", "compose", "undo", "retired"),
-    *("given_sha256", "format", "source", "variables", "restores"),
+    *("given_sha256", "format", "source", "variables", "restores", "files_sha256"),
 )
+# These keys describe the stack's files and jobs. A release that does not read the files keeps them.
+OF_FILES = ("commit", "files_sha256", "job_images")
 ROUTE_FAULTS = "route_faults"
 SUMMARY = (
     *("number", "tag", "when", "who", "verdict", "images", "replicas"),
@@ -320,8 +322,8 @@ def make_record(
     """Return a record of what runs or, if the release did not converge, of what it tried to run.
 
     `given` has tag, verdict, who, when, secrets, scale, tag_from, job_images, commit, given_sha256
-    (of the file's text), source, variables (the names of the changed ones), route_faults,
-    debug_page and adopted (actual names of secrets and configs by generated name).
+    (of the file's text), files_sha256, source, variables (the names of the changed ones),
+    route_faults, debug_page and adopted (actual names of secrets and configs by generated name).
     A missing `document` and None values in `given` are taken from `before`."""
     before = before or {}
     tag, secrets, scale = given["tag"], given["secrets"], given.get("scale")
@@ -337,16 +339,13 @@ def make_record(
     tag_from = given.get("tag_from")
     tag_from = before.get("tag_from") if tag_from is None else tag_from
     adopted = before.get("adopted") if given.get("adopted") is None else given["adopted"]
-    job_images = given.get("job_images") or before.get("job_images")
-    commit = given.get("commit") or before.get("commit")
+    of_files = {key: given.get(key) or before.get(key) for key in OF_FILES}
     return {
-        # Only a release from a git checkout has this key.
-        **({"commit": commit} if commit else {}),
+        # Only a release from a git checkout has a commit, and only one with jobs their images.
+        **{key: value for key, value in of_files.items() if value},
         **{key: given[key] for key in ("source", "variables", "debug_page") if given.get(key)},
         # Only a release with a route that did not respond well has this key.
         **({ROUTE_FAULTS: dict(given[ROUTE_FAULTS])} if given.get(ROUTE_FAULTS) else {}),
-        # Only a stack with jobs before its releases has this key.
-        **({"job_images": dict(job_images)} if job_images else {}),
         # Only an adopted stack has this key.
         **({"adopted": dict(adopted)} if adopted is not None else {}),
         # Only a stack whose files have the tag as a variable has this key.
@@ -378,13 +377,13 @@ def placed(record: Record, records: Sequence[Record], restores: int = 0) -> Reco
     """
     earlier = next((one for one in records if one["number"] == restores), record)
     # `commit` is that of the stack's files, and an image may have been built from an older one.
-    same_tag = next((one for one in records if one["tag"] == record["tag"]), {})
+    candidates = filter(None, [current_record(records), *records])
+    same_tag = next((one for one in candidates if one["tag"] == record["tag"]), {})
     source = Source.of(earlier if restores or "source" in record else same_tag)
     return {
-        **{key: value for key, value in record.items() if key != "commit"},
-        **({"source": encode(source)} if source.commit or "commit" in earlier else {}),
-        **({"commit": earlier["commit"]} if "commit" in earlier else {}),
-        **({"job_images": earlier["job_images"]} if "job_images" in earlier else {}),
+        **{key: value for key, value in record.items() if key not in ("commit", "files_sha256")},
+        **({"source": encode(source)} if source != Source() or "commit" in earlier else {}),
+        **{key: earlier[key] for key in OF_FILES if key in earlier},
         **({"restores": restores} if restores else {}),
         "undo": _undo_target(record, records, restores),
     }

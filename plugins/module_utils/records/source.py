@@ -17,6 +17,7 @@ class Source:
     commit: str = ""
     subject: str = ""
     has_edits: bool | None = None  # whether files differed from the commit
+    sha256: str = ""  # of the build contexts; see plugin_utils/release/source_hashes.py
 
     @classmethod
     def of(cls, record: Api) -> Source:

@@ -14,7 +14,7 @@ from ..engine.client import Engine, EngineError, stack_filter
 from ..stackfile import objects
 from . import history
 from .migration import read_migrated
-from .stored import RELEASE_LABEL, Record, read_records, retired
+from .stored import RELEASE_LABEL, Record, current_record, read_records, retired
 
 
 def look_at_releases(
@@ -57,6 +57,9 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
     stack = params["stack"]
     records, ids, running = look_at_releases(engine, stack)
     last = records[0] if records else None
+    # After a failed release, the last record has other files than those that run.
+    good = current_record(records) or {}
+    of_files = {key: params.get(key) or good.get(key) for key in history.OF_FILES}
     new = history.make_record(
         (last["number"] if last else 0) + 1,
         stack,
@@ -70,13 +73,12 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
         secrets=params["secrets"],
         scale=params["scale"],
         given_sha256=params["given_sha256"],
-        job_images=params.get("job_images"),
         route_faults=params.get("route_faults"),
         debug_page=params.get("debug_page"),
-        commit=params.get("commit"),
         source=params.get("source"),
         variables=params.get("variables"),
         when=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
+        **of_files,
     )
     new = history.placed(new, records, params.get("restores", 0))
     known = history.known_as(new, records)

@@ -3,6 +3,7 @@
 """The commit and the changed variables that a release's record gets from the controller."""
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from ...module_utils.images.resolution import changed_sources
@@ -14,6 +15,7 @@ from ...module_utils.release import changes
 from ...module_utils.release.comparison import Comparison
 from ...module_utils.release.config import StackConfig
 from ..runtime import git
+from . import source_hashes
 
 SUBJECT_LENGTH = 100
 
@@ -21,18 +23,24 @@ SUBJECT_LENGTH = 100
 def record_options(
     config: StackConfig, comparison: Comparison, variables: Mapping[str, Any]
 ) -> dict[str, Any]:
-    """Return `commit`, `source` and `variables` for history.make_record, where they are known."""
+    """Return the options of history.make_record about sources and variables, if they are known."""
     options: dict[str, Any] = {}
     if names := changes.changed_variables(comparison.plan):
         options["variables"] = names
     inputs = variables.get("preflight_inputs", {}).get("stacks", {}).get(config.name)
-    if not inputs or config.values_only or not (source := checked_out(inputs["folder"])):
+    if not inputs or config.values_only:
         return options
-    options["commit"] = source.commit
+    source = checked_out(inputs["folder"]) or Source()
+    if source.commit:
+        options["commit"] = source.commit
+    if not config.recorded:
+        options["files_sha256"] = source_hashes.of_files(inputs)
     if "promoted_source" in inputs:
         options["source"] = inputs["promoted_source"]
     elif not (config.recorded or _keeps_older_builds(config, inputs, _host_facts(variables))):
-        options["source"] = encode(source)
+        if "built_from" in inputs:
+            source = checked_out(inputs["built_from"]) or Source()
+        options["source"] = encode(replace(source, sha256=source_hashes.of_builds(inputs)))
     return options
 
 

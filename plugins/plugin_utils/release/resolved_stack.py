@@ -17,6 +17,7 @@ class ResolvedStack(Inputs):
 
     definition: CarriedKeys = field(default_factory=CarriedKeys)
     files: list[str] = field(default_factory=list)  # the plain stack files that were read
+    read_files: list[str] = field(default_factory=list)  # all on the disk, from its folder
     passed_over: list[str] = field(default_factory=list)
     errors: list[dict[str, str]] = field(default_factory=list)
     remarks: list[dict[str, str]] = field(default_factory=list)

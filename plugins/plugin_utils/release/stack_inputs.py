@@ -86,6 +86,7 @@ class Described:
     findings: list[Finding] = field(default_factory=list)
     remarks: list[Finding] = field(default_factory=list)
     document: dict[str, Any] = field(default_factory=dict)
+    read_files: list[str] = field(default_factory=list)  # without those in the vault
 
 
 def take(
@@ -151,9 +152,14 @@ def _with_paths(templar: Templar, folder: str, stack: ResolvedStack) -> Resolved
     if isinstance(given, str):
         given = templar.template(given, fail_on_undefined=False)
     paths = {name: os.path.join(folder, path) for name, path in stack.hooks.items()}
+    own = [*(os.path.join(folder, name) for name in (FILE, TEMPLATE)), *paths.values()]
+    read = {
+        os.path.relpath(one, folder) for one in (*stack.read_files, *own) if os.path.isfile(one)
+    }
     return replace(
         stack,
         folder=folder,
+        read_files=sorted(read),
         template=os.path.join(folder, TEMPLATE),
         hook_files={name: path for name, path in paths.items() if os.path.exists(path)},
         given_secrets=list(given) if isinstance(given, Mapping) else [],
@@ -298,8 +304,16 @@ def describe(
         findings,
         plain.read.remarks,
         plain.read.document,
+        _read_files(plain, stored),
     )
     return result if findings else _without_ignored_files(templar, stack, result, plain)
+
+
+def _read_files(plain: plain_stacks.PlainStack, stored: env_files.Stored) -> list[str]:
+    configs = stored.files_of(plain.read.document, "configs", plain.beside).values()
+    paths = [*plain.sources, *(file.path for file in plain.value_files)]
+    paths += [stored.root / key for key in configs]
+    return [str(path) for path in paths if not stored.has(path)]
 
 
 def _without_ignored_files(
@@ -469,6 +483,7 @@ def _resolve_stack(
         definition=definition,
         file=stack["file"],
         files=described.files,
+        read_files=described.read_files,
         passed_over=described.passed_over,
         errors=as_data(findings),
         remarks=as_data(remarks, "level", "rule"),

@@ -1,13 +1,21 @@
 """The commit and the changed variables that `releases` shows."""
 
+import base64
+import json
 import subprocess
+from types import SimpleNamespace
 
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import status
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.addresses import HOST_INFO
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.text import as_lines
-from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history, listing
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import (
+    history,
+    listing,
+    store,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import changes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.comparison import (
     Comparison,
@@ -57,6 +65,26 @@ def test_a_release_names_the_commit_whose_code_runs(later, line):
     assert recorded(FIRST, *later)[0] == line
 
 
+def test_new_values_after_a_failed_release_keep_the_sources_that_run():
+    def config(record):
+        data = base64.b64encode(json.dumps(record).encode()).decode()
+        return {"ID": "id", "Spec": {"Name": "any", "Labels": {RELEASE_LABEL: "1"}, "Data": data}}
+
+    usual = {"stack": "shop", "tag": "1", "who": "ann", "secrets": [], "scale": {}, "keep": 9}
+    usual |= {"compose": None, "tag_from": None, "given_sha256": None}
+    configs = []
+    engine = SimpleNamespace(get=lambda path, **_filters: configs if path == "/configs" else [])
+    good, failed = (
+        {"commit": one["commit"], "source": one, "files_sha256": text, "job_images": {"job": text}}
+        for one, text in ((FIX, "old"), (NEWER, "new"))
+    )
+    for options in (good, {**failed, "verdict": "rolled_back"}, {"secrets": ["rotated"]}):
+        result = store.record(engine, {**usual, "verdict": "converged", **options}, dry=True)
+        configs.append(config({**result["record"], "compose": None}))
+    assert result["number"] == 3
+    assert {key: result["record"][key] for key in good} == good | {"source": FIX | {"sha256": ""}}
+
+
 @pytest.mark.parametrize("number", range(1, 8))
 def test_the_records_of_earlier_formats_are_listed(number):
     configs = loaded(number, "swarm.json")["configs"]
@@ -87,6 +115,7 @@ def project(tmp_path):
 
 def options(project, entries=(), **config):
     inputs = {"folder": str(project / "stacks/shop"), "build": {}, "build_args": {}}
+    inputs["read_files"] = []
     variables = {"preflight_inputs": {"stacks": {"shop": inputs}}}
     variables["groups"] = {"managers": ["m1"]}
     variables["hostvars"] = {"m1": {HOST_INFO: {"sources": {}}}}
@@ -104,7 +133,7 @@ def test_a_subject_stays_one_line_of_text_and_a_new_file_is_an_edit(project):
 def test_a_release_of_values_or_of_older_builds_does_not_claim_the_checkout(project, monkeypatch):
     assert options(project, values_only=True) == {}
     monkeypatch.setattr(release_source, "changed_sources", lambda *_args: ["web"])
-    assert list(options(project)) == ["commit"]
+    assert list(options(project)) == ["commit", "files_sha256"]
 
 
 def test_variables_are_recorded_by_name_only(project):
