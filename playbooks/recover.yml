@@ -27,6 +27,7 @@
         existing: "{{ existing | default('') }}"
         snapshot: "{{ snapshot | default('') }}"
         from_cluster: "{{ from_cluster | default('') }}"
+        sources: "{{ sources | default('') }}"
   tasks:
     - name: Validate the inventory before any host is contacted
       ansible.builtin.import_role:
@@ -50,6 +51,24 @@
         results: {states: "{{ ansible_play_hosts | map('extract', hostvars, '__state') }}"}
       register: __plan
       run_once: true
+
+    # Before anything is deleted. Empty servers can read the repository only once they are set up.
+    - name: Compare the checkout with the releases of the data
+      when: __plan.releases | length > 0 and (hostvars[__manager].preflight_host.backups | default(none) is truthy or not __plan.opens)
+      block:
+        - name: List the snapshots and their releases
+          monsterstack.swarm._volume_backup_info:
+            fail: "{{ not __plan.opens }}"
+          register: __known
+          delegate_to: "{{ __manager }}"
+          run_once: true
+
+        - name: Choose the sources
+          monsterstack.swarm._recovery:
+            step: sources
+            results: {plan: "{{ __plan }}", listed: "{{ __known }}", earlier: {}}
+          register: __early
+          run_once: true
 
     - name: End a dry run here
       ansible.builtin.meta: end_play
@@ -122,6 +141,13 @@
           delegate_to: "{{ __manager }}"
           run_once: true
 
+        - name: Choose the sources of the other stacks
+          monsterstack.swarm._recovery:
+            step: sources
+            results: {plan: "{{ __plan }}", listed: "{{ __opened }}", earlier: "{{ __early.stacks | default({}) }}"}
+          register: __late
+          run_once: true
+
     - name: Restore PostgreSQL
       ansible.builtin.include_tasks: tasks/recover_postgres.yml
       when: __plan.postgres
@@ -151,7 +177,7 @@
     - name: Restore and release the stacks
       monsterstack.swarm._recovery:
         step: release
-        results: {plan: "{{ __plan }}"}
+        results: {plan: "{{ __plan }}", sources: "{{ __late.stacks | default(__early.stacks) }}"}
       run_once: true
       when: __plan.releases | length > 0
 

@@ -12,11 +12,14 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ..module_utils.backup import restores
+from ..module_utils.backup.releases import Release
 from ..module_utils.credential.plan import CLUSTER_FILE, REGISTRY
+from ..module_utils.engine.git_command import GitError
 from ..module_utils.engine.recovery_record import Record
 from ..module_utils.model.api import Api
-from ..module_utils.model.codec import decode
+from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.run import flag, names_in
+from ..module_utils.recovery import code
 from ..module_utils.recovery import data as recovery_data
 from ..module_utils.recovery import plan as recovery_plan
 from ..module_utils.recovery import report as recovery_report
@@ -30,16 +33,16 @@ from ..module_utils.volumes import saved_restore
 from ..module_utils.volumes.restored_copies import backup_name
 from ..plugin_utils.databases import postgres
 from ..plugin_utils.output import printing, questions
-from ..plugin_utils.preflight import recoveries
+from ..plugin_utils.preflight import recovered_code, recoveries
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.projects import Projects
 from ..plugin_utils.preflight.skip_checks import RECOVERS
-from ..plugin_utils.release import further_run, stack_reader
+from ..plugin_utils.release import further_run, returns, stack_reader
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.stackfile.selection import listed_stacks
 
 STEPS = (
-    *("plan", "cluster", "repository", "earlier_postgres", "postgres", "check_postgres"),
+    *("plan", "sources", "cluster", "repository", "earlier_postgres", "postgres", "check_postgres"),
     *("release", "volumes", "copies", "report"),
 )
 SPEC: dict[str, Any] = {
@@ -48,7 +51,7 @@ SPEC: dict[str, Any] = {
     "typed": {"type": "dict", "required": True},
 }
 # A further run gets all extra variables of this one, and reads only some of them.
-PASSED_ON = ("data", "existing", "from_cluster", "rehearsal", "snapshot", "without")
+PASSED_ON = ("data", "existing", "from_cluster", "rehearsal", "snapshot", "sources", "without")
 AGAIN = "The recovery is not complete. Fix the cause above, and run the same command again."
 
 
@@ -63,6 +66,7 @@ class ActionModule(ControllerAction):
         self._typed = args["typed"]
         steps = {
             "plan": self._step_plan,
+            "sources": self._step_sources,
             "cluster": self._step_cluster,
             "repository": self._step_repository,
             "earlier_postgres": self._step_earlier_postgres,
@@ -75,7 +79,7 @@ class ActionModule(ControllerAction):
         }
         try:
             return {"changed": False, **steps[args["step"]]()}
-        except (AnsibleError, OSError, RecoveryError, ValueError) as problem:
+        except (AnsibleError, GitError, OSError, RecoveryError, ValueError) as problem:
             return printing.refuse(self, str(problem))
 
     def _step_plan(self) -> dict[str, Any]:
@@ -97,16 +101,41 @@ class ActionModule(ControllerAction):
             choice=self._choice,
             writes_backups=not flag(values, "volume_backup_read_only"),
         )
-        released = [
-            stack for state in self._results["states"] for stack in state.get("released", ())
-        ]
-        plan = recovery_plan.plan(replace(self._swarm, released=released), request)
+        states = self._results["states"]
+        running = {k: v for state in states for k, v in state.get("running", {}).items()}
+        plan = recovery_plan.plan(replace(self._swarm, released=running), request)
         printing.say(self._display, plan.lines)
         asks = (plan.creates or plan.discards or plan.reopens) and not self._task.check_mode
         if asks and questions.is_declined(self._display, "Continue?"):
             raise RecoveryError("Nothing was changed.")
         has_work = bool(plan.releases or plan.postgres or plan.takes_over)
-        return {**asdict(plan), "is_guest": request.is_guest, "changed": has_work}
+        more = {"is_guest": request.is_guest, "running": {} if plan.discards else running}
+        return {**asdict(plan), **more, "changed": has_work}
+
+    def _step_sources(self) -> dict[str, Any]:
+        """Return each stack's Decision. One of an `earlier` step stays, if its release does."""
+        plan, listed, earlier = self._plan, self._results["listed"], self._results["earlier"]
+        if "error" in listed:
+            return {"stacks": earlier}  # the repository is opened with today's settings later
+        running, record = self._results["plan"]["running"], self._swarm.record or Record()
+        releases: dict[str, Release | None] = {}
+        for stack in (name for name in plan.releases if name not in (EDGE, *self._without)):
+            choice = self._choice if stack in plan.restores else record.choice_of(stack)
+            if stack in running:
+                release: Release | None = decode(Release, running[stack])
+            else:
+                release = code.release_of_data(listed, stack, choice, POSTGRES not in self._without)
+            if stack not in earlier or earlier[stack]["release"] != (release and encode(release)):
+                releases[stack] = release
+        typed, may_ask = code.Choice(self._typed[code.VARIABLE]), not self._task.check_mode
+        try:
+            found = recovered_code.decide(
+                self._display, self._context, releases, list(running), typed, may_ask
+            )
+        except ValueError as problem:
+            alone = " To decide for one stack, add -e stack=NAME." if len(releases) > 1 else ""
+            raise RecoveryError(f"No data was restored or deleted. {problem}{alone}") from None
+        return {"stacks": {**earlier, **{stack: encode(one) for stack, one in found.items()}}}
 
     def _step_cluster(self) -> dict[str, Any]:
         """Set up engines, swarm and registry. A real recovery inherits the credentials folder."""
@@ -204,9 +233,12 @@ class ActionModule(ControllerAction):
 
     def _release(self, playbook: str, waves: list[list[str]], **variables: Any) -> dict[str, Any]:
         """Release only these stacks. Each gets its data back first, unless it has it."""
-        due = [stack for wave in waves for stack in wave if stack in self._plan.restores]
-        variables[RECOVERY] = {"waves": waves, "restores": due, "choice": self._choice}
-        return self._run(playbook, **variables)
+        stacks = [stack for wave in waves for stack in wave]
+        due = [stack for stack in stacks if stack in self._plan.restores]
+        part = {"waves": waves, "restores": due, "choice": self._choice}
+        decided = {k: v for k, v in self._results.get("sources", {}).items() if k in stacks}
+        with recovered_code.provided(self._context, decided) as provided:
+            return self._run(playbook, **variables, **{RECOVERY: {**part, returns.KEY: provided}})
 
     def _run(self, playbook: str, **variables: Any) -> dict[str, Any]:
         show = partial(printing.say, self._display, quoted=True)

@@ -10,20 +10,25 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ..module_utils.backup.releases import Release
+from ..module_utils.engine.git_command import GitError
 from ..module_utils.engine.replacement_record import DeadNode, Replacement
 from ..module_utils.model.addresses import reached_at
 from ..module_utils.model.api import Api
 from ..module_utils.model.check_names import rejections
+from ..module_utils.model.codec import decode
 from ..module_utils.nodes.plan import make_plan
 from ..module_utils.nodes.plan_types import Host, Wishes, inventory_hosts
 from ..module_utils.records.history import short_image
+from ..module_utils.recovery import code
+from ..module_utils.recovery.plan import RECOVERY
 from ..module_utils.volumes import lost_data, lost_report
 from ..plugin_utils.output import printing, questions
-from ..plugin_utils.preflight import replacements
+from ..plugin_utils.preflight import recovered_code, replacements
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.projects import Projects
 from ..plugin_utils.preflight.skip_checks import RECOVERS
-from ..plugin_utils.release import further_run
+from ..plugin_utils.release import further_run, returns
 from ..plugin_utils.runtime.controller_action import ControllerAction
 
 STEPS = ("replace", "remove", "consent", "join", "build", "targets", "check", "report")
@@ -32,7 +37,7 @@ SPEC: dict[str, Any] = {
     "results": {"type": "dict", "default": {}},
 }
 # A further run gets all extra variables of this one, and site.yml does not read these.
-PASSED_ON = ("node", "dead", "snapshot", "from_cluster", RECOVERS)
+PASSED_ON = ("node", "dead", "snapshot", "from_cluster", code.VARIABLE, RECOVERS, RECOVERY)
 AGAIN = "Not everything is back yet. Fix the cause above, and run the same command again."
 # A further run needs the lock itself, so another run may get it between two steps. Work that has
 # begun waits this many seconds for that run.
@@ -60,7 +65,7 @@ class ActionModule(ControllerAction):
         }
         try:
             return {"changed": False, **steps[args["step"]]()}
-        except (AnsibleError, OSError, ValueError) as problem:
+        except (AnsibleError, GitError, OSError, ValueError) as problem:
             return printing.refuse(self, str(problem))
 
     def _step_replace(self) -> dict[str, Any]:
@@ -151,9 +156,20 @@ class ActionModule(ControllerAction):
         return self._run(f"--skip-tags={'stack' if restores else 'stack,volume_backup'}")
 
     def _step_build(self) -> dict[str, Any]:
+        """Build only the stacks that lack an image. Another project has to build its own."""
+        context, is_narrowed = self._context, "stack" in self._values
+        ours = [context.run.stack] if is_narrowed or not context.listed else context.listed
+        releases = [decode(Release, one) for one in self._results["releases"]]
+        if not (releases := [release for release in releases if release.stack in ours]):
+            return {}
+        stacks = [release.stack for release in releases]
         names = ", ".join(short_image(image["reference"]) for image in self._results["images"])
-        printing.say(self._display, f"No node has {names}, so this checkout builds it again.")
-        return self._run("--tags=images")
+        printing.say(self._display, f"No node has {names}, so it has to be built again.")
+        typed = code.Choice(self._results[code.VARIABLE])
+        decided = recovered_code.for_rebuilds(self._display, context, releases, typed)
+        with recovered_code.provided(context, decided) as provided:
+            part = {"waves": [stacks], returns.KEY: provided}
+            return self._run("--tags=images", **{RECOVERY: part})
 
     def _step_targets(self) -> dict[str, Any]:
         """Return the restores, as the inventory's host for each volume. Raises ValueError."""
@@ -221,9 +237,9 @@ class ActionModule(ControllerAction):
             if host.name in known.edge
         }
 
-    def _run(self, tags: str) -> dict[str, Any]:
+    def _run(self, tags: str, **variables: Any) -> dict[str, Any]:
         show = partial(printing.say, self._display, quoted=True)
-        variables: dict[str, Any] = {RECOVERS: True, "dead": False, "lock_wait": self._lock_wait}
+        variables |= {RECOVERS: True, "dead": False, "lock_wait": self._lock_wait}
         if not further_run.run("site", show, [tags], None, self._values, PASSED_ON, **variables):
             raise ValueError(AGAIN)
         return {"changed": True}

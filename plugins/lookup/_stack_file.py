@@ -44,10 +44,12 @@ from ansible.plugins.lookup import LookupBase
 from ..module_utils.preflight.command_line import check_typed_words
 from ..module_utils.preflight.definition_keys import check_definition
 from ..module_utils.preflight.stack_folders import has_services
+from ..module_utils.preflight.stacks import Listed
 from ..module_utils.preflight.variables import stack_names
 from ..module_utils.preflight.words import Word, check_words
 from ..module_utils.stackfile.definition import FILE, FORMER_FILE, is_stack_file
 from ..plugin_utils import _compat
+from ..plugin_utils.release.returns import Return
 from ..plugin_utils.runtime.vocabulary import COLLECTION
 from ..plugin_utils.stackfile import as_typed
 from ..plugin_utils.stackfile.selection import (
@@ -82,13 +84,16 @@ class LookupModule(LookupBase):
             return [
                 {"name": stack.name, "file": self._file(folder), "folder": str(folder)}
                 for stack in listed_stacks(variables, self._templar)
-                for folder in [self._folder(stacks, stack.folder)]
+                for folder in [self._folder(stacks, stack, variables)]
             ]
-        folder = self._folder(stacks, asked_stack(variables, terms[0], self._templar).folder)
+        folder = self._folder(stacks, asked_stack(variables, terms[0], self._templar), variables)
         return [str(folder) if self.get_option("folder") else self._file(folder)]
 
-    def _folder(self, stacks: Path, name: str) -> Path:
-        """Return a stack's folder: the user's own, else the bundled one."""
+    def _folder(self, stacks: Path, stack: Listed, variables: Mapping[str, Any]) -> Path:
+        """Return a stack's folder: a recorded commit's, the user's own, else the bundled one."""
+        if recorded := Return.of(variables, stack.name).folder:
+            return Path(recorded)
+        name = stack.folder
         own = self._own / name
         return own if not (stacks / name).is_dir() and own.is_dir() else stacks / name
 

@@ -15,15 +15,15 @@ options:
   step:
     description: The step. Each is a method of the action.
     type: str
-    choices: [plan, cluster, repository, earlier_postgres, postgres, check_postgres, release,
-              volumes, copies, report]
+    choices: [plan, sources, cluster, repository, earlier_postgres, postgres, check_postgres,
+              release, volumes, copies, report]
     required: true
   results:
     description: Results of earlier tasks.
     type: dict
     default: {}
   typed:
-    description: The extra variables that choose the data.
+    description: The extra variables that choose the data and the code.
     type: dict
     required: true
 """

@@ -9,7 +9,7 @@ module: _recovery_state
 short_description: "[PRIVATE] Record the progress of a recovery, and remove its services"
 description:
   - Runs on a manager. It removes services first, and then writes the record.
-  - The result has the C(record), and the stacks that have had a good release under C(released).
+  - The result has the C(record), and under C(running) each stack's last good release.
 extends_documentation_fragment:
   - monsterstack.swarm.private
   - monsterstack.swarm.engine
@@ -90,12 +90,15 @@ def remove(engine: Engine, kinds: Sequence[str], stacks: Collection[str] = ()) -
                 engine.delete(f"/{kind}/{item['ID']}")
 
 
-def released(engine: Engine, record: Record) -> list[str]:
-    return [
-        stack
-        for stack in record.ready
-        if current_record(read_records(engine.get("/configs", filters=stack_filter(stack))))
-    ]
+def released(engine: Engine, record: Record) -> dict[str, Api]:
+    """Return the stacks' last good releases, without the stack files, which have values."""
+    found: dict[str, Api] = {}
+    for stack in record.ready:
+        if good := current_record(
+            read_records(engine.get("/configs", filters=stack_filter(stack)))
+        ):
+            found[stack] = {key: value for key, value in good.items() if key != "compose"}
+    return found
 
 
 def check(engine: Engine, record: Record | None, params: dict[str, Any]) -> None:
@@ -135,7 +138,7 @@ def run(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
         change = partial(changed_record, params=params)
         changed |= recovery_record.store(engine, params["project"], change)
     record = read(engine) or Record()
-    result = {"changed": changed, "record": asdict(record), "released": released(engine, record)}
+    result = {"changed": changed, "record": asdict(record), "running": released(engine, record)}
     if not params["describe"]:
         return result
     specs = [service["Spec"] for service in engine.get("/services")]

@@ -19,7 +19,7 @@ options:
       - V(held) adds O(loss) to the record, and stops the services of its data.
       - V(listed) returns the C(images) that the O(registry) needs, and whether a push C(is_due).
       - V(followed) gives records and services the digests in O(pushes). It returns the C(lost)
-        images, and the C(rebuilds) among them.
+        images, the C(rebuilds) among them, and the C(releases) that run those.
       - V(placed) returns the C(homes) of the data.
       - V(restored) records the age of the O(data), and fails if a volume did not get its backup.
       - V(started) starts the O(services).
@@ -136,7 +136,9 @@ def followed(engine: Engine, params: Api) -> dict[str, Any]:
     if (params["ends"] or not rebuilds) and not params["services"]:
         record = replace(replacement_record.load(engine), lacks_images=False)
         changed |= replacement_record.store(engine, record)
-    return {"changed": changed, "lost": lost, "rebuilds": rebuilds}
+    configs = engine.get("/configs", filters={"label": [RELEASE_LABEL]}) if rebuilds else []
+    releases = refill.releases_with([image["reference"] for image in rebuilds], configs)
+    return {"changed": changed, "lost": lost, "rebuilds": rebuilds, "releases": releases}
 
 
 def placed(engine: Engine, _params: Api) -> dict[str, Any]:

@@ -78,6 +78,12 @@ def needed(services: Iterable[Api], configs: Sequence[Api], registry: str) -> li
     ]
 
 
+def releases_with(references: Collection[str], configs: Sequence[Api]) -> list[Record]:
+    """Return the stacks' last good releases that have one of the images, without stack files."""
+    good = (history.public(current_record(own)) for own in _records_by_stack(configs).values())
+    return [record for record in good if record and set(references) & set(_images_of(record))]
+
+
 def used_by(images: Iterable[Image], services: Iterable[Api]) -> list[Image]:
     """Return those of the images that these services run."""
     used = {_identity(_image_in(service["Spec"])) for service in services}

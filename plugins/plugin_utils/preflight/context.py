@@ -63,6 +63,7 @@ from ..images import auto_tag, controller_secrets
 from ..images.earlier_builds import EarlierBuilds
 from ..release import site_urls, stack_inputs, stack_reader
 from ..release.resolved_stack import ResolvedStack
+from ..release.returns import Return
 from ..runtime.variables import Variables
 from ..stackfile import plain_stacks
 from ..stackfile.documents import complete_stack, compose_document
@@ -215,22 +216,48 @@ class Context:
             return {run.stack: stack | values_only.running_inputs(stack, current)}
         if source := values.get(promotion.VARIABLE):
             return self._promoted(str(source), {**asked, "pull": False}, state)
+        back = Return() if run.several_stacks else Return.of(values.raw, run.stack)
+        asked |= {} if back.tag is None else {"tag": back.tag}
         stacks = self._take(located, asked, state)
         data = stacks.get(run.stack)
         if data and data["build"]:
             facts = [values.of_host(name).get(HOST_INFO) or {} for name in run.nodes]
             earlier = EarlierBuilds(run, values, facts, state[run.stack].get("current") or {})
             try:
-                if self._makes_tag(ResolvedStack.from_json(data), state[run.stack], earlier):
+                if (
+                    self._makes_tag(ResolvedStack.from_json(data), state[run.stack], earlier)
+                    if back.tag is None
+                    else self._replaces_recorded_tag(data, back, earlier)
+                ):
                     stacks[run.stack] = self._with_auto_tag(located, asked, state, earlier)
                 else:
                     data |= earlier.inputs(ResolvedStack.from_json(data), False)
             except (OSError, ValueError) as failure:
                 text = f"stack {run.stack}: its sources cannot be built: {failure}"
                 raise AnsibleOptionsError(text) from None
+        if data:
+            stacks[run.stack] |= back.inputs(stacks[run.stack], run)
         if flag(values, "preflight_lint") or values.get("release_do") == "lint":
             self.beside(preflight_inputs={"stacks": stacks})._lint_template()
         return stacks
+
+    def as_written(self) -> dict[str, Any]:
+        """Return the inputs of the run's stack, without a tag from its sources or its releases."""
+        return self._take([self.locate(self.run.stack)], {}, {})[self.run.stack]
+
+    def _replaces_recorded_tag(
+        self, data: Mapping[str, Any], back: Return, earlier: EarlierBuilds
+    ) -> bool:
+        """Return whether a recovery's builds get their sources' tag. Raises OSError and ValueError.
+
+        An automatic tag also stands for the base images, which may have moved. An earlier attempt
+        may have given the recorded tag to other sources.
+        """
+        is_built = data["build"].keys() - back.known(data, self.run).keys()
+        if data["errors"] or not is_built or self.values.get("images_mode", "build") != "build":
+            return False
+        is_automatic = str(back.tag).startswith(f"{auto_tag.PREFIX}-")
+        return is_automatic or bool(earlier.outdated(ResolvedStack.from_json(data)))
 
     def _promoted(self, source: str, asked: Mapping[str, Any], state: Mapping[str, Any]) -> Stacks:
         """Return the inputs with the images that `source` runs, once a manager has listed them."""
@@ -300,9 +327,10 @@ class Context:
             if not self.from_record:
                 data |= staging_lint.additions(self._loader, values.templar, stack)
             data["needs_login"] = run.loads or needs_login(data, registries)
-            data["build"] = controller_secrets.guarded(
-                stack.build, stack.folder, run, auto_tag.project_paths(stack, run.here)
-            )
+            back, paths = Return.of(values.raw, stack.name), auto_tag.project_paths(stack, run.here)
+            paths += back.withheld([*paths, *controller_secrets.paths(run)]) if back.root else []
+            builds = back.builds(stack.build, stack.folder)
+            data["build"] = controller_secrets.guarded(builds, stack.folder, run, paths)
         return stacks
 
     @property

@@ -3,6 +3,9 @@
 """Read a project's git history. Without a repository, every answer is empty."""
 
 import os
+import tempfile
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 from enum import Enum
 from pathlib import Path
 
@@ -86,6 +89,43 @@ def _is_rewritten(folder: str, commit: str) -> bool:
     # After a squash, merging the commit changes no file.
     merged = text(folder, "merge-tree", "--write-tree", "HEAD", commit)
     return merged == text(folder, "rev-parse", "HEAD^{tree}")
+
+
+def has_commit(folder: str | Path, commit: str) -> bool:
+    return commit.isalnum() and bool(text(folder, "rev-parse", "--verify", f"{commit}^{{commit}}"))
+
+
+def successors(folder: str | Path, commit: str, when: str) -> list[str]:
+    """Return the commits after this one, oldest first; or if the clone lacks it, after a time."""
+    if has_commit(folder, commit):
+        limits = ["--ancestry-path", f"^{commit}"]
+    else:
+        limits = [f"--since={when}"] if when else []
+    return text(folder, "rev-list", "--reverse", "--date-order", "--all", *limits, "--").split()
+
+
+@contextmanager
+def worktree(folder: str | Path, commit: str) -> Iterator[str]:
+    """Yield a temporary folder with a commit of the repository around `folder`.
+
+    A file lies there under the absolute path that it has in the checkout, so relative paths keep
+    their meaning. Raises GitError and OSError.
+    """
+    top = os.fsdecode(output(folder, "rev-parse", "--show-toplevel")).removesuffix("\n")
+    with ExitStack() as cleanup:
+        root = os.path.realpath(cleanup.enter_context(tempfile.TemporaryDirectory()))
+        _add_worktree(top, commit, root, cleanup)
+        yield root
+
+
+def _add_worktree(top: str, commit: str, root: str, cleanup: ExitStack) -> None:
+    output(top, "-c", f"core.hooksPath={os.devnull}", "worktree", "add", "-d", root + top, commit)
+    cleanup.callback(text, top, "worktree", "remove", "--force", root + top)
+    for entry in os.fsdecode(output(top, "ls-tree", "-r", "-z", commit)).split("\0")[:-1]:
+        about, _tab, path = entry.partition("\t")
+        _mode, kind, submodule = about.split()
+        if kind == "commit" and os.path.exists(f"{top}/{path}/.git"):
+            _add_worktree(f"{top}/{path}", submodule, root, cleanup)
 
 
 def _project(stack_folder: str) -> str:

@@ -129,7 +129,8 @@ stack_image_info: []
 # break, each with the reason.
 stack_lint_rules: {}
 
-# Set by recover.yml: the stacks whose release `restores` their data first, and its `choice` of snapshots.
+# Set by recover.yml: the stacks whose release `restores` their data first, its `choice` of snapshots, and under
+# `returns` the recorded code of each.
 stack_recovery: {}
 # For fill.yml: the `hosts` that respond, and either a planned `stack`, or under `onto` the host for each mounted volume.
 # Optional: `existing`, `snapshot`, `from_cluster`, `logins`, and the time `since` which a restored volume stays.

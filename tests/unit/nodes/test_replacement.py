@@ -1,5 +1,6 @@
 """node_replace.yml and node_remove.yml against a mock engine. site.yml only runs its preflight."""
 
+import base64
 import json
 import os
 import re
@@ -255,6 +256,19 @@ def test_an_interrupted_replacement_is_finished_and_nothing_starts_before(make_s
     again = swarm.run("node_replace.yml", "-e", "node=m1")
     assert again.code == 0, again.output
     assert swarm.events == APPLIED
+
+
+def test_no_image_is_rebuilt_from_other_sources_without_consent(make_swarm):
+    swarm = make_swarm(is_reinstalled=True)
+    record = read_records(swarm.configs)[0] | {"source": {"commit": "f" * 40, "sha256": "other"}}
+    swarm.configs[0]["Spec"]["Data"] = base64.b64encode(json.dumps(record).encode()).decode()
+    rejected = swarm.run("node_replace.yml", "-e", "node=m1")
+    assert rejected.code == 2, rejected.output
+    assert "This clone lacks commit ffff" in rejected.output
+    assert REBUILT not in swarm.registry
+    assert ("stack", 0) not in swarm.events
+    done = swarm.run("node_replace.yml", "-e", "node=m1", "-e", "sources=checkout")
+    assert (done.code, REBUILT in swarm.registry) == (0, True), done.output
 
 
 def test_a_stopped_service_starts_before_the_other_images_are_pushed(make_swarm):

@@ -7,7 +7,9 @@ from dataclasses import asdict
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import recovery_record
+from tests.unit.function_stand_ins import COMPARE, RECORD
 from tests.unit.mock_engine import engine
+from tests.unit.recovery.project import DIGEST, git
 from tests.unit.recovery.server import Server, snapshot, steps
 from tests.unit.stand_ins import role
 
@@ -69,6 +71,32 @@ def test_each_stack_gets_its_data_before_its_release_and_production_before_stagi
     before = asdict(server.record)
     again = server.play("recover.yml")
     assert (again.code, steps(again), asdict(server.record)) == (0, [], before), again.output
+
+
+def test_a_checkout_that_is_ahead_gets_no_data_and_the_recorded_commit_does(server):
+    git(server.folder, "init")
+    git(server.folder, "add", "stacks")
+    git(server.folder, "commit", "-m", "Show {{ 1 + 1 }}")
+    commit = git(server.folder, "rev-parse", "HEAD")
+    (server.folder / "stacks/shop/docker-stack.yml").write_text("services: {new: {image: 'web:3'}}")
+    source = {"commit": commit, "subject": "Show {{ 1 + 1 }}", "has_edits": False}
+    note = {"stack": "shop", "number": 7, "tag": "1.0", "commit": commit, "source": source}
+    note |= {"images": {"web": f"web:2@{DIGEST}"}, "cluster": "lost", "is_ahead": True}
+    listed = {"snapshots": [{**SNAPSHOTS[1], "release": "id"}], "releases": {"id": note}}
+    (server.folder / "snapshots.json").write_text(json.dumps({**listed, "cluster": "new"}))
+    stacks = ["shop", "edge"]
+    rejected = server.play("recover.yml", stacks=stacks)
+    assert (rejected.code, steps(rejected)) == (2, []), rejected.output
+    assert f'commit {commit[:8]} "Show {{{{ 1 + 1 }}}}"' in rejected.output
+    assert not server.record.is_open
+
+    done = server.play("recover.yml", "-e", "sources=recorded", stacks=stacks)
+    assert (done.code, steps(done)) == (0, ["edge", "shop-friday", "shop"]), done.output
+    shop = [call["args"] for call in done.of(COMPARE) if call["args"]["stack"] == "shop"][-1]
+    assert f"web:2@{DIGEST}" in shop["compose_text"]
+    assert shop["skips_jobs"]
+    (record,) = (call["args"] for call in done.of(RECORD) if call["args"]["stack"] == "shop")
+    assert record["commit"] == commit
 
 
 def test_an_empty_postgres_stops_the_recovery_and_the_next_run_deletes_it(server):
