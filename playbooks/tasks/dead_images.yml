@@ -44,7 +44,7 @@
     - name: Build and push the images
       monsterstack.swarm._replacement:
         step: build
-        results: {images: "{{ __followed.rebuilds }}", releases: "{{ __followed.releases }}", sources: "{{ sources | default('') }}"}
+        results: {images: "{{ __followed.rebuilds }}", releases: "{{ __followed.releases }}", sources: "{{ __sources }}"}
 
     - name: Lock the cluster again
       ansible.builtin.import_tasks: dead_lock.yml

@@ -3,6 +3,7 @@
 - name: Bring back the images and the data
   vars:
     __choice: {snapshot: "{{ snapshot | default('') | string }}", from_cluster: "{{ from_cluster | default('') | string }}"}
+    __sources: "{{ sources | default('') }}"
   block:
     - name: Bring back the stopped services first
       block:

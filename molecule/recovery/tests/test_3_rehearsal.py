@@ -31,7 +31,8 @@ from tests.machines.recovery import (
 
 pytestmark = [pytest.mark.machines, pytest.mark.xdist_group("m2")]
 
-REHEARSE = ("recover", "--rehearsal")
+# The clone is from before the upgrade, after which the old server may have made a release.
+REHEARSE = ("recover", "--rehearsal", "--sources", "checkout")
 
 
 @pytest.fixture

@@ -201,7 +201,7 @@ def test_a_promotion_takes_the_digest_and_the_commit_without_a_build(tmp_path, m
     assert THEIRS["web"] in json.dumps(done.of(COMPARE)[0])
     assert not done.of(LOOK_UP, "_image_info")
     assert [call["args"]["source"] for call in done.calls if "source" in call["args"]] == [
-        built_from
+        built_from | {"sha256": ""}
     ]
 
 
