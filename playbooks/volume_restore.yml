@@ -75,6 +75,11 @@
         refuse: "{{ __plan.errors | length > 0 }}"
       run_once: true
 
+    - name: Print whether the data is older than a migration
+      monsterstack.swarm.say:
+        lines: "{{ __listed | monsterstack.swarm._restored_releases(__plan.hosts.values() | flatten | map(attribute='source') | list) }}"
+      run_once: true
+
     - name: Replace the data
       when: __plan.hosts | length > 0
       block:

@@ -810,6 +810,12 @@ words:
     scoped: true
     help: whether data that the servers already have stays, or is set aside for the backup
     playbooks: [recover.yml]
+  sources:
+    kind: text
+    one_of: [recorded, checkout]
+    scoped: true
+    help: the code to build if the checkout has other sources than the release that ran
+    playbooks: [recover.yml, node_remove.yml, node_replace.yml]
   aside:
     kind: bool
     default: false

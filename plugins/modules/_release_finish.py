@@ -46,6 +46,7 @@ next:
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.backup.node_program import note_releases
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.model.codec import decode
 from ..module_utils.release.finishing import FinishCall, finish
@@ -76,7 +77,10 @@ def main() -> None:
     )
     call = decode(FinishCall, module.params.pop("call"))
     try:
-        module.exit_json(**finish(Engine(module.params["docker_host"]), call, module.check_mode))
+        result = finish(Engine(module.params["docker_host"]), call, module.check_mode)
+        if "diff" in result and not module.check_mode:  # only a new record has one
+            note_releases()
+        module.exit_json(**result)
     except (EngineError, OSError) as error:
         module.fail_json(
             msg=f"the release of the stack {call.stack} was not recorded or cleaned up: "

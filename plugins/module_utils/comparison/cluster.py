@@ -97,6 +97,7 @@ class Options:
     encrypts: bool = False  # new networks are encrypted
     pulls: bool = False  # the manager may pull images, to read them
     repeats_jobs: bool = False  # see StackConfig
+    skips_jobs: bool = False  # see StackConfig
     node_volumes: Sequence[str] = ()  # the names of the volumes on the nodes' disks
     network_mounts: Api = field(default_factory=dict)  # see volumes.Cluster
     is_marked: bool = False  # the definition has `private`
@@ -464,6 +465,7 @@ def _steps(
         blocked=bool(found.work()) and not found.harmless,
     )
     run = bool(before) and (options.repeats_jobs or jobs.is_new(document, before, view.records))
+    run = run and not options.skips_jobs
     return jobs.steps(view.stack, given, before, run, work, pace, len(snapshot.nodes))
 
 

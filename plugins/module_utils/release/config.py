@@ -73,6 +73,7 @@ class StackConfig:
     serial: int = 0
     is_update: bool = False  # a deploy of the whole stack without a tag
     repeats_jobs: bool = False  # the data is new, so the jobs run even for a known release
+    skips_jobs: bool = False  # recovered data has had them, and perhaps those of a later release
     dumped: list[dict[str, Any]] = field(default_factory=list)  # each is an encoded DumpedService
     kept: KeptData | None = None
     has_move_page: bool = False  # the maintenance page of a database's move is on

@@ -289,6 +289,7 @@ def _comparison_options(
         encrypts=config.encryption,
         pulls=_pulls(request),
         repeats_jobs=config.repeats_jobs,
+        skips_jobs=config.skips_jobs,
         is_marked=config.private,
         consent=config.consent,
         outside=config.outside,

@@ -72,7 +72,7 @@ KILOBYTES = {
     "_release_begin": 377,  # it also locks and builds
     "_release_act": 115,
     "stack_verdict": 335,  # 60 read pages and variables, whose text must not leave the manager
-    "_release_finish": 194,  # it migrates old records before it adds one
+    "_release_finish": 203,  # it migrates old records, adds one, and tells the backup program
     "_registry_expire": 71,
     "_stack_absent": 111,
 }
