@@ -11,7 +11,10 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
 
+from ..model.codec import decode
 from ..model.findings import Finding, error
+from ..model.text import as_lines
+from ..records.source import Source
 
 # Ansible warns about a variable named notify, which is also a keyword of tasks.
 VARIABLES = ("notifications", "notify")
@@ -21,6 +24,7 @@ KEYS = (*KINDS, "token", "only_failures")
 NODE_FILE = "/usr/local/lib/swarm-jobs/receivers.json"  # it has the receivers by variable
 PRINTABLE = re.compile(r"[!-~]*")
 TEXT_LIMIT = 900  # characters; ntfy turns more than 4096 bytes into an attachment
+ZERO_WIDTH_SPACE = "\u200b"
 
 
 @dataclass(frozen=True)
@@ -103,8 +107,8 @@ def events(result: Mapping[str, Any], stacks: Collection[str], url: str) -> list
         return []
     releases = [one for one in result["releases"] if one["stack"] in stacks]
     if not result["succeeded"]:
-        nothing: dict[str, Any] = dict.fromkeys(("number", "tag", "seconds", "put_back"))
-        nothing["services"] = {}
+        unknown = ("number", "tag", "seconds", "put_back", "source", "restores")
+        nothing: dict[str, Any] = {**dict.fromkeys(unknown), "services": {}}
         unjudged = sorted(set(stacks) - {one["stack"] for one in releases})
         releases += [{"stack": stack, "verdict": "failed", **nothing} for stack in unjudged]
     found: list[dict[str, Any]] = []
@@ -134,9 +138,13 @@ def _lines(release: Mapping[str, Any], probes: Sequence[Mapping[str, Any]]) -> l
     name = " ".join(str(part) for part in (release["stack"], release["tag"]) if part)
     good = release["verdict"] == "converged"
     lines = [f"{name}: {'released' if good else 'release failed'}"]
+    if release["restores"]:
+        lines.append(f"It returns to release {release['restores']}.")
+    lines += _commit_lines("From", release["source"])
     if back := release["put_back"]:
         ending = "" if back["verdict"] == "converged" else f", which is {back['verdict']} too"
         lines.append(f"Rolled back to {back['tag']}{ending}.")
+        lines += _commit_lines("That is", back["source"])
     bad = {key: one for key, one in release["services"].items() if one["verdict"] != "converged"}
     lines += [f"{key}: {one['verdict']}, {one['message']}" for key, one in bad.items()]
     if good:
@@ -144,6 +152,19 @@ def _lines(release: Mapping[str, Any], probes: Sequence[Mapping[str, Any]]) -> l
     elif not bad:
         lines.append("The playbook's output has the reason.")
     return lines + [f"{one['failed']} of {one['requests']} requests lost." for one in probes]
+
+
+def _commit_lines(lead: str, fields: Mapping[str, Any] | None) -> list[str]:
+    """Return the line about a commit, in which its subject and author can mention nobody.
+
+    Chat servers also accept a webhook's `text`, and read @all, <!channel> or <users/all> in it.
+    """
+    if not fields:
+        return []
+    source = decode(Source, fields)
+    author = f", by {source.author}" if source.author else ""
+    line = " ".join(as_lines(f"{lead} {source}{author}."))
+    return [re.sub("[@<]", rf"\g<0>{ZERO_WIDTH_SPACE}", line)]
 
 
 def request(receiver: Receiver, event: Mapping[str, Any]) -> tuple[dict[str, str], bytes] | None:

@@ -12,17 +12,39 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
+from ..edge.state import CERTIFICATES, NAMES
+from ..model.api import Api
 from ..model.codec import decode, encode
+from ..records.source import Source
+from ..release.changes import ServiceChange, changed_variables, is_ordinary
 from ..release.outcome import ReleaseOutcome, ServiceResult
+from ..stackfile.routes import EDGE
 
 # Increase this when a key changes its meaning or is removed, but not for new keys.
 VERSION = 1
 
 
+def _source_of(record: Api) -> dict[str, Any] | None:
+    source = Source.of(record)
+    return encode(source) if source.commit else None
+
+
+def _changes_only_certificates(stack: str, entries: Mapping[str, ServiceChange]) -> bool:
+    """Return whether a plan gives the edge other certificates or names, and nothing else."""
+    return (
+        stack == EDGE
+        and all(map(is_ordinary, entries.values()))
+        and not any("image" in one.get("reasons", ()) for one in entries.values())
+        and bool(changed := set(changed_variables(entries)))
+        and changed <= {CERTIFICATES, NAMES}
+    )
+
+
 @dataclass
 class Release:
     """One release of one stack. `number` is None where nothing is recorded, `put_back` the release
-    that replaced it because it was bad: {number, tag, verdict}."""
+    that replaced it because it was bad: {number, tag, verdict, source}. A `source` is an encoded
+    Source, or None without git. `restores` is the number of the release that it deploys again."""
 
     stack: str
     number: int | None
@@ -33,10 +55,16 @@ class Release:
     put_back: dict[str, Any] | None = None
     routes: list[dict[str, Any]] = field(default_factory=list)
     private: bool = False
+    source: dict[str, Any] | None = None
+    restores: int | None = None
 
     @classmethod
-    def of(cls, outcome: ReleaseOutcome) -> Release:
-        """Return the outcome without the application's logs, which may hold passwords."""
+    def of(cls, outcome: ReleaseOutcome, record: Api, last_good: Api) -> Release:
+        """Return the outcome without the application's logs, which may hold passwords.
+
+        `record` is the release's own, and `last_good` the one that a rollback has returned to.
+        """
+        back = outcome.rollback
         keys = ServiceResult.__annotations__
         services: dict[str, Mapping[str, object]] = {**outcome.early, **outcome.services}
         return cls(
@@ -46,9 +74,11 @@ class Release:
             verdict=outcome.verdict.value,
             seconds=outcome.seconds,
             services={name: {key: full[key] for key in keys} for name, full in services.items()},
-            put_back=encode(outcome.rollback) if outcome.rollback else None,
+            put_back={**encode(back), "source": _source_of(last_good)} if back else None,
             routes=outcome.routes,
             private=outcome.private,
+            source=_source_of(record),
+            restores=record.get("restores"),
         )
 
 
@@ -94,6 +124,16 @@ class RunResult:
     details: list[str] = field(default_factory=list)
     # The index in `releases` of each stack's release in progress.
     _places: dict[str, int] = field(default_factory=dict)
+    # The record that a rollback has read, by stack.
+    _last_good: dict[str, Api] = field(default_factory=dict)
+    # The stacks in `deploying` that get more than certificates.
+    _notable: set[str] = field(default_factory=set)
+
+    @property
+    def announced(self) -> set[str]:
+        """The stacks that get a message. New certificates are worth one only if they fail."""
+        verdicts = {release.stack: release.verdict for release in self.releases}
+        return self._notable | {one for one in self.deploying if verdicts.get(one) != "converged"}
 
     def take(
         self, module: str, host: str, args: Mapping[str, Any], answer: Mapping[str, Any]
@@ -108,8 +148,14 @@ class RunResult:
             self._places.pop(plan["stack"], None)
             if plan["deploys"]:
                 self.deploying.add(plan["stack"])
+                if not _changes_only_certificates(plan["stack"], answer.get("plan", {})):
+                    self._notable.add(plan["stack"])
+        elif module == "_stack_release" and answer.get("release"):
+            self._last_good[answer["release"].get("stack", "")] = answer["release"]
         elif module == "_release_finish" and "outcome" in answer:
-            release = Release.of(decode(ReleaseOutcome, answer["outcome"]))
+            outcome = decode(ReleaseOutcome, answer["outcome"])
+            record = answer.get("record") or answer.get("attempt") or {}
+            release = Release.of(outcome, record, self._last_good.get(outcome.stack, {}))
             place = self._places.setdefault(release.stack, len(self.releases))
             self.releases[place : place + 1] = [release]
         elif module == "_database_copy" and "copy" in answer:

@@ -102,7 +102,7 @@ class CallbackModule(CallbackBase):
         except OSError as problem:
             self._display.warning(f"The result of this run was not written: {problem}")
         url = notifications.job_url(os.environ)
-        events = notifications.events(document, self._result.deploying, url)
+        events = notifications.events(document, self._result.announced, url)
         if events and (receivers := notifier.remembered()):
             for warning in notifier.send(receivers, events):
                 self._display.warning(warning)

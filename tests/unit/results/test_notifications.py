@@ -16,11 +16,12 @@ from tests.unit.stand_ins import OURS, Stage
 
 WEB = JUDGED["services"]["web"]
 GOOD = {**JUDGED, "stack": "shop", "number": 2, "tag": "2.0", "put_back": None}
+GOOD |= {"source": None, "restores": None}
 BAD = {
     **GOOD,
     "verdict": "rolled_back",
     "services": {"web": {**WEB, "verdict": "rolled_back", "message": "<!channel> & \x1b[0m é"}},
-    "put_back": {"number": 1, "tag": "1.0", "verdict": "converged"},
+    "put_back": {"number": 1, "tag": "1.0", "verdict": "converged", "source": None},
 }
 
 

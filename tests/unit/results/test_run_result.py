@@ -39,13 +39,14 @@ def finished(number: Any, tag: Any, word: str, stack: str = "shop", **more: Any)
 
 
 BACK = {"number": 1, "tag": "1.0", "verdict": "converged"}
+UNKNOWN_BACK = {**BACK, "source": None}
 GOOD, BAD = (1, "1.0", "converged"), (2, "2.0", "failed")
 # Each row: what was answered, and of each release the number, tag, verdict and rollback.
 RUNS: dict[str, tuple[list[Event], list[tuple[Any, ...]]]] = {
     "one release": ([plan(), finished(*GOOD)], [(*GOOD, None)]),
     "a later outcome replaces the earlier one": (
         [plan(), finished(*BAD), finished(*BAD, rollback=BACK)],
-        [(*BAD, BACK)],
+        [(*BAD, UNKNOWN_BACK)],
     ),
     "a renewed secret takes two": (
         [plan(), finished(*GOOD), plan(), finished(2, "1.0", "converged")],
@@ -56,7 +57,7 @@ RUNS: dict[str, tuple[list[Event], list[tuple[Any, ...]]]] = {
             *(plan(), plan("blog"), finished(*BAD), finished(*GOOD, "blog")),
             finished(*BAD, rollback=BACK),
         ],
-        [(*BAD, BACK), (*GOOD, None)],
+        [(*BAD, UNKNOWN_BACK), (*GOOD, None)],
     ),
     "the registry has a verdict, but no releases": (
         [("stack_verdict", {"stack": "registry"}, {"verdict": "converged", "services": {}})],
@@ -81,7 +82,7 @@ def test_only_a_stack_that_deploys_is_marked_for_notification() -> None:
     result = RunResult("site.yml", "2026-12-18T16:22:13Z")
     for module, args, answer in (plan(), plan("blog", deploys=False)):
         result.take(module, "m1", args, answer)
-    assert result.deploying == {"shop"}
+    assert result.deploying == result.announced == {"shop"}
 
 
 def test_the_result_document_has_the_run_its_releases_and_its_probes() -> None:
@@ -124,6 +125,8 @@ def test_the_result_document_has_the_run_its_releases_and_its_probes() -> None:
                     }
                 },
                 "put_back": None,
+                "source": None,
+                "restores": None,
                 "routes": [],
                 "private": False,
             }
