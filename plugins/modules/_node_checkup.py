@@ -62,10 +62,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import dataclasses
 import fcntl
-import glob
-import os
 import socket
-import ssl
 import struct
 import threading
 import time
@@ -75,11 +72,12 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.diagnostics import disks
+from ..module_utils.diagnostics.expiry import read_registry_certificates
 from ..module_utils.diagnostics.packets import Exchange
 from ..module_utils.engine import async_job, inside
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.host_parsers import parse_sockets
-from ..module_utils.engine.secure import PARTIAL_CHAIN
 from ..module_utils.hosts.node_certificate import parse_certificate
 from ..module_utils.hosts.system import read
 from ..module_utils.model.networks import parse_services, task_ids
@@ -235,54 +233,6 @@ def inspect_engine(docker_host: str, address: str) -> dict[str, Any]:
         return {"networks": {}, "published": {}, "listening": {}, "tasks": [], "error": str(error)}
 
 
-def read_registry_certificates() -> dict[str, dict[str, str | None]]:
-    """Return the certificate expiry of each registry with a CA in /etc/docker/certs.d."""
-    found: dict[str, dict[str, str | None]] = {}
-    for path in glob.glob("/etc/docker/certs.d/*/ca.crt"):
-        name = Path(path).parent.name
-        registry, _colon, port = name.partition(":")
-        try:
-            context = ssl.create_default_context(cafile=path)
-            # Docker takes a CA too whose constraints are not marked as critical.
-            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-            context.verify_flags |= PARTIAL_CHAIN  # It also accepts an intermediate CA.
-            with (
-                socket.create_connection((registry, int(port or 443)), timeout=5) as plain,
-                context.wrap_socket(plain, server_hostname=registry) as secure,
-            ):
-                der = secure.getpeercert(binary_form=True) or b""
-            served = parse_certificate(ssl.DER_cert_to_PEM_cert(der))
-            authority = parse_certificate(Path(path).read_text("utf-8", "replace"))
-            found[name] = {
-                "not_before": served["not_before"],
-                "not_after": served["not_after"],
-                "ca_not_after": authority["not_after"],
-                "error": None,
-            }
-        except (OSError, ValueError) as error:
-            found[name] = {"not_after": None, "error": str(error)}
-    return found
-
-
-def disks(*roots: str) -> list[dict[str, Any]]:
-    """Return the file systems of the engine's data, of / and of the logs, each once."""
-    found: dict[int, dict[str, Any]] = {}
-    for path in (*roots, "/", "/var/log"):
-        try:
-            device, usage = os.stat(path).st_dev, os.statvfs(path)
-        except OSError:
-            continue
-        if device not in found:
-            found[device] = {
-                "path": path,
-                "size": usage.f_frsize * usage.f_blocks,
-                "free": usage.f_frsize * usage.f_bavail,
-                "inodes": usage.f_files,
-                "inodes_free": usage.f_favail,
-            }
-    return list(found.values())
-
-
 def memory() -> dict[str, int]:
     """Return the total and available memory in bytes (proc_meminfo(5))."""
     lines = Path("/proc/meminfo").read_text(encoding="ascii").splitlines()
@@ -347,7 +297,7 @@ def main() -> None:
         **engine_facts,
         root_certificate_not_after=parse_certificate(pem)["not_after"],
         registries=registries.result(),
-        disks=disks(params["data_root"], params["containerd_root"]),
+        disks=disks.measure(params["data_root"], params["containerd_root"], *disks.SYSTEM),
         memory=memory(),
     )
 

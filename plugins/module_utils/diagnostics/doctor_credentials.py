@@ -14,6 +14,7 @@ from ..model.findings import Finding, error, warning
 from ..model.hosts import InventoryHost
 from ..model.units import duration_text
 from ..nodes import expired as expired_nodes
+from . import expiry
 from .doctor_case import Case, Explained
 
 DAY = 86400
@@ -34,7 +35,7 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
         if left < 0:
             text = f"its certificate in the Swarm expired {duration_text(-left)} ago"
             findings.append(error(host.name, text, expired_nodes.REMEDY))
-        elif left < 0.15 * lifetime:  # swarmkit renews between half and four fifths of the time
+        elif expiry.is_node_late(left, lifetime):
             text = (
                 f"its certificate in the Swarm expires in {duration_text(left)} and was not renewed"
             )
@@ -56,7 +57,7 @@ def check_certificates(case: Case, explained: Explained) -> list[Finding]:
             registries.setdefault(key, []).append(host.name)
     for root in roots:
         left = epoch(root) - case.now
-        if left < 90 * DAY:
+        if expiry.is_swarm_ca_late(left):
             text = (
                 (f"the Swarm's own CA expires in {duration_text(left)}")
                 if left > 0
@@ -105,24 +106,22 @@ def _stale_entry(host: InventoryHost, registry: str) -> Finding | None:
 
 def _expiring(where: str, registry: Api, now: float) -> Iterator[Finding]:
     """Warn of the certificate and the CA of one of node_checkup's registries."""
-    if registry["not_after"] and served_certificates.is_late({"not_before": None, **registry}, now):
+    if expiry.is_registry_late(registry, now):
         text = f"its certificate expires in {duration_text(epoch(registry['not_after']) - now)}"
         remedy = (
             "Run site.yml to renew it. If the inventory has the certificate, as it does after "
             "export_credentials.yml, follow docs/credentials.md."
         )
         yield warning(where, text, remedy, CHECK)
-    if (end := registry.get("ca_not_after")) and (
-        left := epoch(end) - now
-    ) < served_certificates.NOTICE:
-        text = f"its CA expires in {duration_text(left)}"
+    if expiry.is_registry_ca_late(registry, now):
+        text = f"its CA expires in {duration_text(epoch(registry['ca_not_after']) - now)}"
         yield warning(where, text, "Replace it: see docs/unattended.md.", CHECK)
 
 
 def _is_used(case: Case, registry: str) -> bool:
     """Return whether a registry is the cluster's own, or holds a service's image."""
     return not case.status or any(
-        service["image"].partition("/")[0].removesuffix(":443") == registry.removesuffix(":443")
+        expiry.is_in_registry(service["image"], registry)
         or (
             service["full_name"] == "registry"
             and any(registry.endswith(f":{port['published']}") for port in service["ports"])

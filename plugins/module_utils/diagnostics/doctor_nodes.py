@@ -9,14 +9,13 @@ from dataclasses import replace
 from typing import Any
 
 from ..model.findings import Finding, Level, error, notice, warning
-from ..model.nodes import DISK_MIN
 from ..model.quorum import votes
 from ..model.units import size_text
 from ..nodes.plan import make_plan
 from ..nodes.plan_types import Host
 from ..preflight import servers
 from ..preflight.nodes import Wanted, check_nodes
-from . import from_preflight
+from . import disks, from_preflight
 from .doctor_case import Case, Explained
 
 JOIN_REMEDY = "Run site.yml to join it. If it was removed on purpose, delete it from the inventory."
@@ -72,19 +71,7 @@ def check_capacity(case: Case) -> list[Finding]:
     findings: list[Finding] = []
     for name, checkup in case.checkups.items():
         for disk in checkup["disks"]:
-            share = disk["free"] / max(1, disk["size"])
-            text = f"{disk['path']} has {size_text(disk['free'])} left, {share:.0%}"
-            remedy = (
-                "docker system df shows what takes it, docker image prune frees some. "
-                "docker builder prune frees the build cache."
-            )
-            if share < 0.03 or disk["free"] < DISK_MIN:
-                findings.append(error(name, text, remedy))
-            elif share < 0.1 or disk["free"] < 2**30:
-                findings.append(warning(name, text, remedy))
-            if disk["inodes"] and disk["inodes_free"] / disk["inodes"] < 0.05:
-                text = f"{disk['path']} has hardly any inodes left ({disk['inodes_free']})"
-                findings.append(error(name, text, "Find the many small files and remove them."))
+            findings += disks.shortages(name, disk)
         memory = checkup["memory"]
         if memory["available"] < max(memory["total"] * 0.08, 48 * 2**20):
             text = (

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 import socket
 import ssl
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
@@ -88,6 +88,11 @@ def look(status: Mapping[str, Any]) -> list[dict[str, Any]]:
     addresses = proxies(status)
     if sum(node.get("status") != "down" for node in status["nodes"]) == 1:
         addresses = {node: own_address(at) for node, at in addresses.items()}
+    return read_all(hosts, addresses)
+
+
+def read_all(hosts: Sequence[str], addresses: Mapping[str, str]) -> list[dict[str, Any]]:
+    """Return the result of `look` for these names, and the proxies' addresses by node."""
     pairs = [(host, node, at) for node, at in addresses.items() for host in hosts]
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL) as pool:
         answers = pool.map(lambda pair: shown(pair[2], pair[0]), pairs)

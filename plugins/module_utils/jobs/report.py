@@ -66,6 +66,10 @@ def row(job: Job, now: float) -> Row:
     )
 
 
+def is_overdue(due: int, now: float) -> bool:
+    return 0 < due < now - OVERDUE_SECONDS
+
+
 def _check_job(job: Job, due: int, now: float) -> list[Finding]:
     where, findings = f"job {job.name}", []
     logs = f"Read its log: {PLAYBOOK} -e do=logs -e job={job.name}"
@@ -75,7 +79,7 @@ def _check_job(job: Job, due: int, now: float) -> list[Finding]:
         findings.append(error(where, f"the run of {describe(failure)}", remedy))
     if (active := job.state.active) and (active.skipped or active.detail):
         findings.append(warning(where, f"the run of {describe(active)}", logs))
-    if 0 < due < now - OVERDUE_SECONDS:
+    if is_overdue(due, now):
         text = f"the run of {shown_time(due)} is overdue: {job.obstacle or 'no manager started it'}"
         if job.is_locked:
             findings.append(warning(where, text, "It starts when the lock is released."))

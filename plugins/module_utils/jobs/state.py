@@ -83,10 +83,14 @@ class State:
         return self.runs[0] if self.runs and self.runs[0].result is Result.RUNNING else None
 
     @property
+    def judged(self) -> list[Run]:
+        """The runs that have a verdict."""
+        return [run for run in self.runs if run.result not in (Result.RUNNING, Result.CANCELLED)]
+
+    @property
     def failure(self) -> Run | None:
         """The last run that has a verdict, unless it succeeded."""
-        ended = (run for run in self.runs if run.result not in (Result.RUNNING, Result.CANCELLED))
-        last = next(ended, None)
+        last = next(iter(self.judged), None)
         return last if last and last.result is not Result.SUCCEEDED else None
 
     def add(self, started: float, result: Result, detail: str = "") -> Run:

@@ -8,5 +8,5 @@ scheduled_jobs_logins: []
 # Whether the timer also repairs lost endpoints. Every node then needs the role, workers too.
 scheduled_jobs_repair_endpoints: false
 
-# Who is notified of failed backups, routes and services: lists of receivers, by their variables. Null changes nothing.
+# Who is notified of problems: lists of receivers, by their variables. Null changes nothing.
 scheduled_jobs_receivers:

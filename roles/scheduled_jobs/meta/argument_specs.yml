@@ -21,4 +21,4 @@ argument_specs:
       scheduled_jobs_receivers:
         type: dict
         no_log: true
-        description: Who is notified of failed backups, routes and services. Null changes nothing.
+        description: Who is notified of problems. Null changes nothing.

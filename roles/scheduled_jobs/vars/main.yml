@@ -4,12 +4,15 @@ __scheduled_jobs_units: [swarm-endpoints.service, swarm-jobs.service, swarm-jobs
 # The programs and everything that they import from plugins/module_utils. A test imports them with only these files.
 __scheduled_jobs_sources:
   - backup/node_program.py
+  - diagnostics/disks.py
+  - diagnostics/expiry.py
   - edge/route_requests.py
   - edge/route_site.py
   - edge/served_certificates.py
   - engine/client.py
   - engine/commands.py
   - engine/frames.py
+  - engine/image_store.py
   - engine/inside.py
   - engine/lock.py
   - engine/next_run.py
@@ -17,12 +20,15 @@ __scheduled_jobs_sources:
   - engine/progress.py
   - engine/secure.py
   - engine/specs.py
+  - hosts/dockerd.py
   - hosts/node_certificate.py
+  - hosts/system.py
   - jobs/endpoint_calls.py
   - jobs/endpoint_node.py
   - jobs/endpoint_plan.py
   - jobs/endpoint_repair.py
   - jobs/endpoint_state.py
+  - jobs/report.py
   - jobs/runner.py
   - jobs/runs.py
   - jobs/state.py
@@ -66,12 +72,16 @@ __scheduled_jobs_sources:
   - stackfile/dialect.py
   - stackfile/mounts.py
   - stackfile/postgres_proxy.py
+  - stackfile/route_labels.py
+  - stackfile/route_values.py
   - stackfile/schedule.py
   - stackfile/start_order.py
   - stackfile/yaml_parser.py
   - watch/incidents.py
+  - watch/job_runs.py
   - watch/problems.py
   - watch/program.py
+  - watch/running_out.py
   - watch/store.py
 __scheduled_jobs_origins: "{{ [role_path ~ '/../../plugins/module_utils/'] | product(__scheduled_jobs_sources) | map('join') | list
   + [role_path ~ '/files/'] | product(__scheduled_jobs_units) | map('join') | list }}"

@@ -36,15 +36,17 @@ class Cluster:
         self.swarm = {"ControlAvailable": True, "LocalNodeState": "active", "NodeID": "n1"}
         self.leader = node("m1") | {"ID": "n1", "ManagerStatus": {"Leader": True}}
         self.others, self.configs, self.tasks = [], [], [task("running", 600)]
+        self.root, self.free = "/var/lib/docker", 50 * 2**30
+        self.services = [{"ID": "s", "Spec": spec()}]
         self.backup, self.broken, self.minute, self.sent, self.heartbeats = {}, set(), 0, [], 0
 
     def get(self, path, filters=None):
         if path in self.broken:
             raise EngineError(503, "The swarm does not have a leader.")
         return {
-            "/info": {"Name": "m1", "Swarm": self.swarm},
+            "/info": {"Name": "m1", "DockerRootDir": self.root, "Swarm": self.swarm},
             "/nodes": [self.leader, *self.others],
-            "/services": [{"ID": "s", "Spec": spec()}],
+            "/services": self.services,
             "/tasks": self.tasks,
             "/configs": [] if filters else self.configs,
             "/configs/c": next(iter(self.configs), None),
@@ -56,6 +58,11 @@ class Cluster:
         if path == "/configs/create" and self.configs:
             raise EngineError(409, "the config exists")
         self.configs = [{"ID": "c", "Version": {"Index": 1}, "Spec": body}]
+
+    def disks(self, *paths):
+        """The engine's folder has a disk of its own."""
+        disk = {"size": 100 * 2**30, "free": self.free, "inodes": 0, "inodes_free": 0}
+        return [disk | {"path": self.root}] if self.root in paths else []
 
     def deliver(self, _url, _headers, body, _seconds):
         self.heartbeats += body is None
@@ -74,6 +81,9 @@ class Cluster:
 @pytest.fixture
 def cluster(monkeypatch, tmp_path):
     cluster = Cluster()
+    cluster.root = str(tmp_path)
+    monkeypatch.setattr(program.disks, "measure", cluster.disks)
+    monkeypatch.setattr(program.expiry, "read_registry_certificates", dict)
     for name in ("NODE_INCIDENTS", "NODE_SPARE", "CLUSTER_SPARE"):
         monkeypatch.setattr(program, name, tmp_path / name)
     monkeypatch.setattr(program, "deliver_to", cluster.deliver)
@@ -178,6 +188,8 @@ CHECKS = {
     "PostgreSQL": ((program.problems, "of_postgres"), set()),
     "nodes": ((program.problems, "of_nodes"), {"w1 is down"}),
     "routes": ((program.Site, "read"), set()),
+    "disks": ((program.disks, "engine_folders"), set()),
+    "jobs": ((program, "find_jobs"), set()),
     "services": ((program.lock, "find_all"), {SERVICE_DOWN}),
 }
 
