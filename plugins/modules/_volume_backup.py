@@ -77,7 +77,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.backup import node_loss, node_program
+from ..module_utils.backup import job_progress, node_loss, node_program
 from ..module_utils.backup.node_program import BackupError
 from ..module_utils.engine import commands, progress
 from ..module_utils.engine.private_files import private
@@ -133,7 +133,8 @@ def run_job(job: str, dry: bool) -> list[str]:
     unit, began = node_program.unit(job, "service"), time.time()
     progress.event(f"running the {job} job")
     for _try in range(2):  # the first start may only join a job that began earlier
-        code, _output, errors = commands.run(["systemctl", "start", unit])
+        with job_progress.following():
+            code, _output, errors = commands.run(["systemctl", "start", unit])
         status = node_program.status(job)
         if status.get("started", 0) >= began:
             break
@@ -148,7 +149,8 @@ def run_job(job: str, dry: bool) -> list[str]:
 def back_up_stack(stack: str, dry: bool) -> dict[str, Any]:
     if not dry:
         progress.event(f"backing up {stack}")
-        node_program.program("stack", stack)
+        with job_progress.following():
+            node_program.program("stack", stack)
     return {"changed": True}
 
 
