@@ -129,7 +129,15 @@ class ActionModule(StackAction):
             "rolls_back": rolls_back,
             "checks_writes": bool(plan.prepare.move) and outcome.needs_rollback(plan),
             "head": file_head(plan.stack),
+            **({"attempt": self._attempt()} if outcome.in_step else {}),
         }
+
+    def _attempt(self) -> dict[str, Any]:
+        """Return the source of a release that has ended without a record, for its message."""
+        known = release_source.record_options(
+            self._request.config, self._comparison, self.variables
+        )
+        return {"source": known.get("source")}
 
     def _record_options(self, outcome: ReleaseOutcome) -> dict[str, Any]:
         request = self._request

@@ -128,7 +128,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.backup import archive_dumps, node_program, usable
+from ..module_utils.backup import archive_dumps, job_progress, node_program, usable
 from ..module_utils.backup.node_program import BackupError
 from ..module_utils.backup.tar_files import ArchiveError
 from ..module_utils.engine import commands, progress
@@ -509,7 +509,8 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
                 progress.event(
                     f"copying {wanted['name']}" if wanted.get("upgrade") else f"fetching {what}"
                 )
-                stage(engine, wanted, folder, module.params["program"])
+                with job_progress.following():
+                    stage(engine, wanted, folder, module.params["program"])
             elif state == "replaced":
                 progress.event(f"moving the new data into {wanted['name']}")
                 alone(replace, engine, wanted)

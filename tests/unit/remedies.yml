@@ -16,11 +16,11 @@ docker stop:
 docker image prune:
   test: "molecule/hosts/tests/test_07_doctor.py::test_lost_endpoints_are_named_and_the_advice_keeps_the_data"
   where:
-    - plugins/module_utils/diagnostics/doctor_nodes.py
+    - plugins/module_utils/diagnostics/disks.py
 docker builder prune:
   test: "benchmarks/aging/retention.py::check_growth"
   where:
-    - plugins/module_utils/diagnostics/doctor_nodes.py
+    - plugins/module_utils/diagnostics/disks.py
 docker node update --label-add:
   test: "molecule/cluster/tests/test_6_nodes.py::test_a_pin_on_no_node_or_on_two_moves_no_data"
   where:

@@ -17,6 +17,7 @@ class Source:
     commit: str = ""
     subject: str = ""
     has_edits: bool | None = None  # whether files differed from the commit
+    author: str = ""
 
     @classmethod
     def of(cls, record: Api) -> Source:

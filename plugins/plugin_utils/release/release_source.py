@@ -41,7 +41,8 @@ def checked_out(stack_folder: str) -> Source | None:
     if not (commit := git.head(stack_folder)):
         return None
     subject = " ".join(git.subject(stack_folder).split())
-    return Source(commit, subject[:SUBJECT_LENGTH], git.has_edits(stack_folder))
+    author = git.author(stack_folder)[:SUBJECT_LENGTH]
+    return Source(commit, subject[:SUBJECT_LENGTH], git.has_edits(stack_folder), author=author)
 
 
 def _host_facts(variables: Mapping[str, Any]) -> list[Api]:

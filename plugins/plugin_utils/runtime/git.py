@@ -37,7 +37,16 @@ def head(stack_folder: str) -> str:
 
 def subject(stack_folder: str) -> str:
     """Return the subject of the commit that a stack's files are checked out at."""
-    words = ("log", "-1", "--no-show-signature", "--encoding=UTF-8", "--format=%s")
+    return _of_head(stack_folder, "%s")
+
+
+def author(stack_folder: str) -> str:
+    """Return the name of that commit's author."""
+    return _of_head(stack_folder, "%aN")
+
+
+def _of_head(stack_folder: str, placeholder: str) -> str:
+    words = ("log", "-1", "--no-show-signature", "--encoding=UTF-8", f"--format={placeholder}")
     return os.fsencode(text(_project(stack_folder), *words)).decode(errors="replace")
 
 

@@ -96,6 +96,7 @@ def options(project, entries=(), **config):
 
 def test_a_subject_stays_one_line_of_text_and_a_new_file_is_an_edit(project):
     assert options(project)["source"]["has_edits"] is False
+    assert options(project)["source"]["author"] == "Ann"
     (project / "page.html").touch()
     (line,) = as_lines(recorded({"tag": "1", **options(project)}))
     assert line.endswith(r' "Show {{ 1 + 1 }} in \x1b[31mred" with uncommitted edits; db 16, web 1')

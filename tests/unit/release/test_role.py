@@ -449,7 +449,7 @@ def test_a_failed_smoke_test_rolls_back(tmp_path: Path) -> None:
     assert "The job count ran again" in done.output
     (release,) = written(tmp_path)
     assert (release["number"], release["verdict"]) == (2, "failed")
-    assert release["put_back"] == {"number": 1, "tag": "1", "verdict": "converged"}
+    assert release["put_back"] == {"number": 1, "tag": "1", "verdict": "converged", "source": None}
 
 
 @pytest.mark.extended

@@ -185,6 +185,7 @@ def test_differing_build_arguments_are_detected():
 def test_a_promotion_takes_the_digest_and_the_commit_without_a_build(tmp_path, monkeypatch):
     running = {"web": {"drift": [], "update_state": "completed"}}
     built_from = {"commit": "f" * 40, "subject": "Show {{ 1 + 1 }}", "has_edits": False}
+    built_from["author"] = "Bob"
     current = {"tag": "2", "images": {"web": THEIRS["web"]}, "source": built_from}
     source = {"current": current, "running": running}
     git(tmp_path, "init")

@@ -11,7 +11,7 @@ from dataclasses import asdict
 from pathlib import Path
 from urllib.parse import quote
 
-from . import order, outside_volumes, whereabouts
+from . import order, outside_volumes, progress, whereabouts
 from .engine import docker
 from .hooks import finish, hooked, stack_settings
 from .left_out import left_out
@@ -146,6 +146,7 @@ class Run:
     def _has_database(self, volume: Volume) -> bool:
         if volume.shared and not volume.tasks:
             return False
+        progress.begin(volume.name, "looking for databases")
         # The volume's turn reports what is wrong with it.
         with contextlib.suppress(BackupError, OSError):
             place = look_at(volume.path, min(LOOK_SECONDS, self.config["connect_timeout"]))
@@ -174,6 +175,7 @@ class Run:
         """Take a volume's snapshot, if it is this node's to take."""
         if is_path(volume.name) and volume.name in self.saved:
             return
+        progress.begin(volume.name, "preparing its backup")
         try:
             if not volume.shared or self._has_turn(volume):
                 self._take(volume, tags)
@@ -188,6 +190,7 @@ class Run:
             return False  # without its `before` command the copy may be inconsistent
         if "1" in slots:
             return True
+        progress.step("waiting for another node to back it up")
         self.snapshots = self.turns.wait(volume)
         return not self.turns.taken(volume, self.snapshots)
 
@@ -229,6 +232,7 @@ class Run:
         since, age = self.began - self.config["skew"], self.config["max_age"]
         if not order.patience(self.snapshots, stack, self.node, since, age):
             return
+        progress.begin(stack, "waiting for its databases on other nodes")
         if not order.wait_for_databases(self.repository, stack, self.node, self.began):
             self.lines.append(
                 f"{stack}: its database on another node has no new snapshot yet, so a later one "
@@ -258,11 +262,13 @@ def backup(repository: Repository, lines: list[str], errors: list[str]) -> None:
     databases, others = run.in_order()
     for volume in databases:
         run.take(volume, f"{order.BEGAN}={run.began}")
+    progress.begin("", "looking for files outside volumes")
     outside = outside_volumes.back_up(repository, run.listed, lines, errors)
     for stack in sorted({volume.stack for volume in others if volume.tasks}):
         run.wait_for_other_nodes(stack)
     for volume in others:
         run.take(volume)
+    progress.begin("", "looking for data without a backup")
     write(UNPROVEN, json.dumps([asdict(one) for one in run.doubts]))
     lines += [f"{one.name}: unproven: {one.problem}. {one.remedy}" for one in run.doubts]
     present = run.folders | outside | {one["Name"] for one in run.listed}

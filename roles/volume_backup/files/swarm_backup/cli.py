@@ -34,7 +34,7 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import NoReturn
 
-from . import archives, copies, live_dump, upgrade, whereabouts
+from . import archives, copies, live_dump, progress, upgrade, whereabouts
 from .dumps import restore
 from .engine import docker
 from .jobs import (
@@ -145,6 +145,7 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
 
 def without_repository(command: str, volume: str, root: str, folder: str, *more: str) -> None:
     with alone():
+        progress.begin(volume, "preparing its data")
         if command == "upgrade":
             new, copy = upgrade.NewVersion(**json.loads(more[0])), Path(folder, "root")
             print(*upgrade.upgrade(volume, Path(root), copy, new), copy, sep="\n")

@@ -6,7 +6,7 @@ import os
 import platform
 from pathlib import Path
 
-from . import sqlite, sqlite_files
+from . import progress, sqlite, sqlite_files
 from .capacity import (
     CapacityError,
     need_space,
@@ -43,11 +43,13 @@ def check_databases(root: Path) -> list[str]:
 
 def try_restore(repository: Repository, snapshot: Snapshot) -> str:
     """Restore into a scratch volume, and return what that has shown. Raises BackupError."""
+    progress.begin(snapshot.volume, "preparing its drill")
     size = repository.size_of(snapshot)
     with scratch(DRILL_VOLUME) as folder:
         need_space(size, folder, reserve(folder))
         with watched(folder):
             root = restore(repository, snapshot, folder, trial=True)
+        progress.step("checking its files", lambda: size)
         files = sum(len(names) for _folder, _inner, names in os.walk(root)) + root.is_file()
         proof = "its dump loads" if snapshot.dump else f"files: {files}"
         doubts = [f"unproven: no server has opened it ({snapshot.unproven})"]
@@ -60,6 +62,7 @@ def examine(repository: Repository, snapshot: Snapshot) -> str:
     try:
         return try_restore(repository, snapshot)
     except CapacityError as error:
+        progress.step("reading its snapshot")
         discarding = wrapped(repository, ["sh", "-c", 'exec "$@" >/dev/null', "sh"])
         discarding.run(*repository.locking, "dump", "--no-cache", snapshot.id, "/")
         if snapshot.dump:

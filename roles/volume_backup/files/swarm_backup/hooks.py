@@ -8,6 +8,7 @@ import time
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from . import progress
 from .engine import SERVICE, docker
 from .system import CONFIG, STATE, BackupError, Json, load, write
 from .volumes import plain_name
@@ -36,6 +37,7 @@ def prepare(container: str, command: Sequence[Any]) -> str:
 
 def execute(prepared: str, what: str, seconds: float) -> None:
     """Runs a prepared command, which must exit with 0."""
+    progress.step(f"running {what}")
     output = docker("POST", f"/exec/{prepared}/start", {"Detach": False}, seconds) or b""
     code = (docker("GET", f"/exec/{prepared}/json") or {}).get("ExitCode")
     if code != 0:

@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from . import live_dump, pace
+from . import live_dump, pace, progress
 from .backup import back_up_stack, backup
 from .drill import DRILL_VOLUME, drill
 from .dumps import discard
@@ -54,7 +54,8 @@ def alone(wait: bool = True) -> Iterator[bool]:
         except BlockingIOError:
             yield False
         else:
-            yield True
+            with progress.reporting():
+                yield True
 
 
 def run_job(job: str, repository: Repository) -> list[str]:
@@ -66,6 +67,7 @@ def run_job(job: str, repository: Repository) -> list[str]:
     with alone():
         started = time.time()
         record(job, running=True, started=started)
+        progress.begin("", f"the {job} reads the repository")
         try:
             if job != "drill" and (problem := repository.claim().value):
                 raise BackupError(problem)

@@ -16,7 +16,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 
-from . import giving_way, mysql, postgres
+from . import giving_way, mysql, postgres, progress
 from .capacity import CapacityError, need_space
 from .databases import MONGODB, POSTGRES, Database, Recipe
 from .dialects import dialect_of
@@ -62,6 +62,7 @@ def dump_into(file: Path, database: Database, recipe: Recipe, seconds: float) ->
     server = database.server
     report = Report(database.stack, database.networks, dialect_of(server) is mysql, time.time())
     _record(server.service, report)
+    progress.step("dumping its database", progress.of_file(file))
     try:
         if server.program == POSTGRES:
             report = _dump_giving_way(file, database, recipe, seconds, report)

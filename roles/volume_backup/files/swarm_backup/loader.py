@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from . import mongodb, mysql, postgres
+from . import mongodb, mysql, postgres, progress
 from .capacity import CapacityError, container_limits
 from .databases import MONGODB, POSTGRES, Server
 from .dialects import dialect_of
@@ -78,6 +78,7 @@ class Loader:
         Raises BackupError, which is a CapacityError if the node's memory is the cause.
         """
         dump = folder / dialect_of(manifest.server).FILE
+        progress.step(f"{'testing' if self.trial else 'loading'} its dump", progress.of_file(dump))
         pipe = dump.with_suffix(".pipe")
         os.mkfifo(pipe)
         try:

@@ -16,7 +16,7 @@ from http.client import HTTPException
 from pathlib import Path
 from urllib.parse import quote
 
-from . import container_layers, saved_copies, sqlite, sqlite_files
+from . import container_layers, progress, saved_copies, sqlite, sqlite_files
 from .capacity import need_space, scratch
 from .container_archive import ContainerFiles
 from .container_data import DISPOSABLE, TaskWrites, describe, disposable_paths, problem, remedy
@@ -195,4 +195,5 @@ def _on_host(container: Json, path: str) -> Path | None:
 def _take_snapshot(repository: Repository, stack: str, root: Path) -> None:
     node, name = platform.node(), quote(backup_name(stack))
     tags = f"{TAG},stack={stack},volume={name},node={node},used={int(time.time())}"
+    progress.begin(backup_name(stack), "saving its files", progress.of_files(root))
     repository.run("backup", "--quiet", "--host", node, "--tag", tags, str(root))

@@ -9,6 +9,7 @@ import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from . import progress
 from .container_layers import seconds_of
 from .engine import STACK, docker
 from .lineage import awaited
@@ -165,6 +166,7 @@ def prune(repository: Repository, lines: list[str], _errors: list[str]) -> None:
     if ids:
         reports = f"{ABSENT},cluster={cluster}" if cluster else ABSENT
         repository.run("forget", "--quiet", "--tag", reports, "--group-by", "host", "--keep-last=1")
+    progress.begin("", "removing unused data from the repository")
     repository.run("prune", "--quiet")  # `forget --prune` runs only if it has removed a snapshot
     lines.append(
         f"{len(surplus | ids)} snapshots removed, {len(snapshots) - len(surplus | ids)} kept"

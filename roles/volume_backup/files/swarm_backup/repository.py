@@ -15,6 +15,7 @@ from functools import cached_property
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
+from . import progress
 from .container_layers import seconds_of
 from .ownership import Access, Member, Writer, access, cluster_of, due_claim, joined, this_member
 from .system import LOCK_SECONDS, ROOT, STATE, BackupError, Json, load, run, write
@@ -305,6 +306,7 @@ class Repository:
                 f"{snapshot.volume} needs {(size + SPARE_BYTES) >> 20} MiB, and {folder} has "
                 f"{free >> 20} MiB free: free space there."
             )
+        progress.begin(snapshot.volume, "fetching and verifying its snapshot", lambda: size)
         options = ("--no-cache", "--verify", "--target", str(folder))
         self.run(*self.locking, "restore", *options, snapshot.id)
         return folder / snapshot.path.lstrip("/")

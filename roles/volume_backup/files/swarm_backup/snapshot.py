@@ -14,7 +14,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import single_files, sqlite, sqlite_files
+from . import progress, single_files, sqlite, sqlite_files
 from .capacity import scratch
 from .repository import Repository
 from .system import BackupError, run
@@ -58,6 +58,8 @@ class Snapshots:
 
     def take(self, *more: str, skipped: Sequence[Path] = ()) -> None:
         """`more` are further arguments, which exclude the folders `skipped`."""
+        roots = [self.root, *(Path(word) for word in more if not word.startswith("-"))]
+        progress.step("saving its data", progress.of_files(*roots, skipped=skipped))
         found = sqlite_files.find(self.root, skipped)
         self.databases = len(found)
         # restic does not even read a database that is unchanged since the last snapshot.
