@@ -36,7 +36,7 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import NoReturn
 
-from . import archives, copies, live_dump, releases, upgrade, whereabouts
+from . import archives, copies, live_dump, progress, releases, upgrade, whereabouts
 from .dumps import restore
 from .engine import docker
 from .jobs import (
@@ -156,6 +156,7 @@ def dispatch(command: str, arguments: Sequence[str], repository: Repository) -> 
 
 def without_repository(command: str, volume: str, root: str, folder: str, *more: str) -> None:
     with alone():
+        progress.begin(volume, "preparing its data")
         if command == "upgrade":
             new, copy = upgrade.NewVersion(**json.loads(more[0])), Path(folder, "root")
             print(*upgrade.upgrade(volume, Path(root), copy, new), copy, sep="\n")
