@@ -197,6 +197,8 @@ class ActionModule(ControllerAction):
         if values.plain.read.findings:  # the files could not be read, so nothing can be compared
             first = "For a stack that was never applied, run: ansible-playbook site.yml"
             return as_typed(f"{first}\nTo release it, run: {command}")
+        if values.renewals(texts):
+            command += " -e change_password=true"
         if not (
             values.needs_whole_release(texts) or values.changes_definition(texts, self._definition)
         ):

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Self
 
 from ...module_utils.lint.swarmkit import long_variables
+from ...module_utils.model.api import Api
 from ...module_utils.model.redaction import HIDDEN, SHORTEST_ALONE, URL_PASSWORD
 from ...module_utils.release.values_only import without_values
 from ...module_utils.stackfile.definition import inventory_variable
@@ -22,6 +23,7 @@ from ..stackfile.env_files import Stored
 from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
 from . import listing, local_edits, reach, secret_marks
+from .database_accounts import Account, Renewal, accounts_of, renewals, texts_of, unescaped
 from .local_edits import Difference
 from .reach import Wanted
 from .repeats import Repeats
@@ -120,7 +122,7 @@ class Values:
     def set(self, values: Texts, only: str, ask: Ask = lambda _question: False) -> Change:
         """Set variables, and put each new password into the other values that had the old one."""
         change, wanted = Change(), []
-        repeats = Repeats(self._all_values(only), values, self._sources({}), ask)
+        repeats = Repeats(self._unclear(values, only), values, self._sources({}), ask)
         for name, value in {**values, **repeats.equal_secrets()}.items():
             keys = [only] if only and name in values else self._places(name)
             for key in keys:
@@ -134,6 +136,7 @@ class Values:
                     written = repeats.rewritten(entry.name, text[slice(*entry.span)])
                     text = text[: entry.span[0]] + written + text[entry.span[1] :]
                 change.texts[key] = text
+        change.texts = self.followed(change.texts, values)
         self._checked(change, wanted)
         had = {one.name for one in self._sources({}).settings}
         for one in (one for one in wanted if one.name not in had):
@@ -160,7 +163,7 @@ class Values:
 
     def replace(self, key: str, text: str) -> Change:
         self._entries(key, text)
-        return self.imported({key: text})
+        return self.imported(self.followed({key: text}))
 
     def imported(self, texts: Texts) -> Change:
         files: dict[tuple[str, str | None], list[str]] = {}
@@ -170,6 +173,91 @@ class Values:
                 files.setdefault((name, values.get(name)), []).append(key)
         wanted = [self._wanted(name, keys, value) for (name, value), keys in files.items()]
         return self._checked(Change(dict(texts)), wanted)
+
+    def with_texts(self, texts: Texts) -> Self:
+        """Return the values as they would be with these texts."""
+        stored, own = replace(self.stored, texts={**self.stored.texts, **texts}), dict(texts)
+        return type(self)(
+            self.stack, stored, self.given, lambda more: self._render({**own, **more})
+        )
+
+    def checked(self, texts: Texts) -> Change:
+        """Return the change to these texts, unless a release of them would fail."""
+        return self._checked(Change(dict(texts)), [])
+
+    def rendered(self, texts: Texts) -> tuple[Api, dict[str, str]]:
+        """Return the stack file as services get its values, and the texts of its secrets."""
+        read = (self._render(texts) if texts else self.plain).read
+        return unescaped(read.document), texts_of(read.secrets)
+
+    def accounts(self, texts: Texts | None = None) -> list[Account]:
+        return accounts_of(*self.rendered(texts or {}), self.stack)
+
+    def renewals(self, texts: Texts) -> list[Renewal]:
+        """Return the databases' passwords that new texts change."""
+        before = self.accounts()
+        return renewals(before, self.accounts(texts)) if before else []
+
+    def readable_texts(self) -> dict[str, str]:
+        texts = {}
+        for key in self.files:
+            with suppress(OSError, ValueError):  # a secret may be binary
+                texts[key] = self.text(key)
+        return texts
+
+    def origins(self, service: str, value: str) -> list[str]:
+        """Return the variables from which a service may get a value."""
+        settings = [one for one in self._sources({}).of_service(service) if one.value == value]
+        names = [name for one in settings for name in one.uses or [one.name]]
+        equal = [name for name, text in self._all_values("").items() if text == value]
+        return list(dict.fromkeys([*names, *equal]))
+
+    def assigned(self, name: str, old: str, value: str) -> dict[str, str]:
+        """Return the texts with a new value wherever a variable has the `old`, or else in .env."""
+        keys = [key for key, text in self._defining(name).items() if text == old]
+        return {
+            key: self._assigned(key, self.text(key), name, value)
+            for key in keys or self._with_variables()[:1]
+        }
+
+    def followed(self, texts: Texts, typed: Collection[str] = ()) -> dict[str, str]:
+        """Put a database's new password into all values that have its old one, but the `typed`."""
+        result = dict(texts)
+        for renewal in self.renewals(texts):
+            for key, before in (self.readable_texts() | result).items():
+                if not self.files[key].format.has_variables:
+                    text = renewal.followed(Path(key).stem, before)
+                else:
+                    text = self._followed_entries(key, before, renewal, typed)
+                if text != before:
+                    result[key] = text
+        return result
+
+    def _followed_entries(
+        self, key: str, text: str, renewal: Renewal, typed: Collection[str]
+    ) -> str:
+        entries = [one for one in self._entries(key, text) if one.name not in typed]
+        whole = [one.name for one in entries if renewal.is_whole(one.name, one.value or "")]
+        for entry in reversed([one for one in entries if one.name not in whole]):
+            written = renewal.followed(entry.name, text[slice(*entry.span)])
+            text = text[: entry.span[0]] + written + text[entry.span[1] :]
+        for name in whole:
+            text = self._assigned(key, text, name, renewal.new)
+        return text
+
+    def _unclear(self, values: Texts, only: str) -> dict[str, str]:
+        """Return the variables, without those that follow a database's password unasked."""
+        before, texts, changes = self._all_values(only), dict[str, str](), list[Renewal]()
+        if any(before.get(name) == one.password for one in self.accounts() for name in values):
+            for name, value in values.items():
+                for key in [only] if only else self._places(name):
+                    texts[key] = self._assigned(key, texts.get(key, self.text(key)), name, value)
+            changes = self.renewals(texts)
+        return {
+            name: text
+            for name, text in before.items()
+            if name in values or not any(one.is_whole(name, text) for one in changes)
+        }
 
     def keeping(self, deleted: Collection[Setting]) -> Texts | None:
         """Return the texts with which the services keep their values without these entries of the

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 from dataclasses import replace
 from pathlib import Path
 
-from .databases import POSTGRES, Database, databases_in
+from .accounts import mounted_root
+from .databases import POSTGRES, databases_in
 from .dialects import dialect_of
 from .dumps import KEPT, keep_files, load_into, read_manifest, restore
-from .engine import docker
 from .loader import Loader
 from .repository import Repository, Snapshot
 from .system import BackupError
@@ -30,7 +29,7 @@ def fetch_for(repository: Repository, snapshot: Snapshot, folder: Path, volume: 
     if not (database := next((one for one in own if one.running), None)):
         raise BackupError("its database must run, so that it keeps its passwords. Start the stack.")
     server, dialect = database.server, dialect_of(database.server)
-    data = server.folder(_mounted_root(database))
+    data = server.folder(mounted_root(database))
     recipe = dialect.recipe(database, data)
 
     def load(saved: Path, root: Path) -> None:
@@ -53,9 +52,3 @@ def fetch_for(repository: Repository, snapshot: Snapshot, folder: Path, volume: 
         load_into(Loader(server, root, seconds, trial=False, logins=logins), manifest, saved, data)
 
     return restore(repository, snapshot, folder, load_dump=load)
-
-
-def _mounted_root(database: Database) -> Path:
-    mounts = docker("GET", f"/containers/{database.container}/json")["Mounts"]
-    by_target = {os.path.normpath(mount["Destination"]): mount["Source"] for mount in mounts}
-    return Path(by_target[database.server.target])

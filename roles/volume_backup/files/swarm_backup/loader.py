@@ -54,6 +54,19 @@ def remove_loader() -> None:
     docker("DELETE", f"/containers/{LOADER}?force=true&v=true")
 
 
+def present_image(names: Sequence[str], seconds: float) -> str:
+    """Return one of an image's names. A new node pulls the last. Raises BackupError."""
+    if image := next((one for one in names if docker("GET", f"/images/{one}/json")), None):
+        return image
+    code, _output, errors = run(["docker", "pull", "--quiet", names[-1]], seconds)
+    if code != 0:
+        raise BackupError(
+            f"this node lacks {names[-1]}, and cannot pull it ({' '.join(errors.split())}). "
+            "Get the image onto the node, and run this again."
+        )
+    return names[-1]
+
+
 @dataclass(frozen=True)
 class Loader:
     """A server whose volume is the folder `root`. It gets `seconds` to start and to stop.
@@ -149,6 +162,22 @@ class Loader:
             remove_loader()
 
     @contextlib.contextmanager
+    def serving(self, start: Start, is_ready: Callable[[], bool]) -> Iterator[None]:
+        """Run the server on the volume's present data. Raises BackupError."""
+        try:
+            self._start(start)
+            try:
+                self._wait_until(is_ready)
+                yield
+            except BackupError:
+                with contextlib.suppress(BackupError):  # the data stays in use after a failure
+                    self._stop()
+                raise
+            self._stop()
+        finally:
+            remove_loader()
+
+    @contextlib.contextmanager
     def beside(self, container: str) -> Iterator[None]:
         """Run the image without a server, in the network of a container. Raises BackupError."""
         try:
@@ -158,22 +187,9 @@ class Loader:
         finally:
             remove_loader()
 
-    def _image(self) -> str:
-        """Return a name of the server's image. A new node pulls it."""
-        names = self.server.images
-        if image := next((one for one in names if docker("GET", f"/images/{one}/json")), None):
-            return image
-        code, _output, errors = run(["docker", "pull", "--quiet", names[-1]], self.seconds)
-        if code != 0:
-            raise BackupError(
-                f"this node lacks {names[-1]}, and cannot pull it ({' '.join(errors.split())}). "
-                "Get the image onto the node, and run this again."
-            )
-        return names[-1]
-
     def _start(self, start: Start, has_volume: bool = True) -> None:
         server = self.server
-        image = self._image()
+        image = present_image(server.images, self.seconds)
         remove_loader()
         least = dialect_of(server).least_memory(server)
         # The dump already has what an image's own scripts would create.

@@ -22,8 +22,8 @@ def _program(mariadb: str, mysql: str) -> tuple[str, ...]:
 
 
 FILE = "dump.sql"
-_QUERY = (*_program("mariadb", "mysql"), "--batch", "--raw", "--skip-column-names")
-CLIENT = (*_QUERY, "--user=root", "--binary-mode", "--comments")
+QUERY = (*_program("mariadb", "mysql"), "--batch", "--raw", "--skip-column-names")
+CLIENT = (*QUERY, "--user=root", "--binary-mode", "--comments")
 # The image's entrypoint first runs a temporary server without networking.
 READY = (*CLIENT, "-e", "SELECT NOT @@skip_networking")
 VERSION = (*CLIENT, "-e", "SELECT @@version")
@@ -71,7 +71,7 @@ def recipe(database: Database, data: Path) -> Recipe:
         return database.setting(f"MARIADB_{name}", f"MYSQL_{name}")
 
     def query(text: str) -> list[str]:
-        command = [*_QUERY, f"--user={user}", "-e", text]
+        command = [*QUERY, f"--user={user}", "-e", text]
         return output_of(database.container, command, {"MYSQL_PWD": password}).splitlines()
 
     user, password = "root", setting("ROOT_PASSWORD")
@@ -115,7 +115,7 @@ def logins(database: Database, recipe: Recipe) -> bytes:
     """Return the statements that give another server's dump the accounts of this one."""
     if recipe.accounts:
         return recipe.appendix.encode()
-    query = [*_QUERY, "--user=root", "-e", "SELECT @@version; SHOW TABLES FROM mysql"]
+    query = [*QUERY, "--user=root", "-e", "SELECT @@version; SHOW TABLES FROM mysql"]
     version, *tables = output_of(database.container, query, recipe.login).splitlines()
     table = "global_priv" if "global_priv" in tables else "user"
     command = [

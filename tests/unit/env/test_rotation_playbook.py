@@ -1,0 +1,50 @@
+"""rotate_password.yml stores the new password before it starts the release."""
+
+import json
+import re
+
+import pytest
+
+from tests.unit.backup.test_archives import DECIDED, INFO
+from tests.unit.stand_ins import OURS, Stage
+
+pytestmark = pytest.mark.extended
+
+COMPOSE = {"services": {"db": {"image": "postgres:17", "env_file": ".env"}}}
+RELEASE = """
+def release(playbook, _show, values, own, **asked):
+    from pathlib import Path
+    from ..plugin_utils.env import encrypted_files
+
+    vault = encrypted_files.read(Path("inventory/mine/group_vars/all/00-env-shop.yml"))
+    Path("released").write_text(repr([playbook, asked, vault["shop_env_files"]]))
+    return False
+
+
+further_run.run = release
+"""
+
+
+def test_a_failed_release_leaves_the_password_in_the_vault(tmp_path):
+    releases = {"shop": {"current": {"number": 1, "tag": "1", "images": {}}}}
+    answers = {
+        "_host_info": {**INFO, "hostname": "m1", "releases": releases},
+        "_preflight": {},
+        "_cluster_plan": DECIDED,
+        "_credentials_plan": {"folder": str(tmp_path), "kept": {}},
+    }
+    stage = Stage(tmp_path, {f"{OURS}.{name}": [({}, one)] for name, one in answers.items()})
+    action = stage.swarm / "plugins/action/_password_rotation.py"
+    stage._put(action, action.read_text() + RELEASE)
+    (tmp_path / "stacks/shop").mkdir(parents=True)
+    (tmp_path / "stacks/shop/compose.yml").write_text(json.dumps(COMPOSE))
+    (tmp_path / "stacks/shop/.env").write_text("POSTGRES_PASSWORD=old\n")
+    (tmp_path / "key").write_text("only for this test")
+    given = f"stack=shop stacks_dir={tmp_path}/stacks registry_mode=none"
+    options = ["-e", given, "--vault-password-file", str(tmp_path / "key")]
+    done = stage.play("rotate_password.yml", *options, hosts={"m1": {"ansible_host": "192.0.2.1"}})
+    assert "-e change_password=true -e values_only=true" in done.output
+    assert done.code == 2, done.output
+    released = (tmp_path / "released").read_text()
+    assert "'values_only': 'true', 'change_password': 'true'" in released
+    assert re.findall("POSTGRES_PASSWORD=([0-9a-f]{32})", released)[0] not in done.output
