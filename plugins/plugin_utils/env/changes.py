@@ -225,17 +225,14 @@ class Values:
         result = dict(texts)
         for renewal in self.renewals(texts):
             for key, before in (self.readable_texts() | result).items():
-                if not self.files[key].format.has_variables:
-                    text = renewal.followed(Path(key).stem, before)
-                else:
-                    text = self._followed_entries(key, before, renewal, typed)
-                if text != before:
-                    result[key] = text
+                with suppress(ValueError):  # another file is invalid
+                    if (text := self._followed_file(key, before, renewal, typed)) != before:
+                        result[key] = text
         return result
 
-    def _followed_entries(
-        self, key: str, text: str, renewal: Renewal, typed: Collection[str]
-    ) -> str:
+    def _followed_file(self, key: str, text: str, renewal: Renewal, typed: Collection[str]) -> str:
+        if not self.files[key].format.has_variables:
+            return renewal.followed(Path(key).stem, text)
         entries = [one for one in self._entries(key, text) if one.name not in typed]
         whole = [one.name for one in entries if renewal.is_whole(one.name, one.value or "")]
         for entry in reversed([one for one in entries if one.name not in whole]):

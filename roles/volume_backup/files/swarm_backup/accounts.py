@@ -25,7 +25,10 @@ _FED = ("sh", "-c", 'printf %s "$STATEMENTS" | "$@"', "sh")
 # The image trusts its socket and 127.0.0.1, so only the container's own address tests a password.
 _POSTGRES_LOGIN = """
 pg_isready -q -h "$HOSTNAME" -d template1 || exit 1
-psql -XAtqw -h "$HOSTNAME" -d template1 -c 'SELECT 1' || echo 0
+for name in template1 "${POSTGRES_DB:-$PGUSER}"; do
+  PGDATABASE=$name psql -XAtqw -h "$HOSTNAME" -c 'SELECT 1' && exit
+done
+echo 0
 """
 # The first statement keeps the password out of the server's log and statistics. The second keeps
 # an MD5 hash, which the account's clients may depend on.

@@ -40,12 +40,14 @@ class Login:
     """A container has an account's password in the first of the `variables` that it sets.
 
     `old` is the password of the last good release's clients, or empty if it is unknown.
+    `outdated` is a value of the variable that the server has rejected.
     """
 
     user: str
     variables: Sequence[str]
     password: str = field(repr=False)
     old: str = field(default="", repr=False)
+    outdated: str = field(default="", repr=False)
 
 
 @dataclass(frozen=True)
@@ -120,15 +122,19 @@ def _set(database: Database, change: Change, wanted: Sequence[str]) -> None:
                 raise BackupError(f"{login.user} cannot log in with the password that was set.")
 
 
+def _observed(database: Database, login: Login) -> Login:
+    """Complete a login with what the container has before the release."""
+    if (present := database.setting(*login.variables)) == login.password:
+        return login
+    outdated = "" if _accounts(database).accepts(login.user, present) else present
+    return replace(login, old=login.old or present, outdated=outdated)
+
+
 def begin(change: Change, may_change: bool) -> Verdict:
     """Note the passwords for `undo`, set them, and start following. Raises BackupError."""
-    if (database := _database(change.service)) and database.running:
-        present = [database.setting(*one.variables) for one in change.logins]
-        logins = [
-            replace(one, old=one.old or ("" if text == one.password else text))
-            for one, text in zip(change.logins, present)
-        ]
-        change = replace(change, logins=logins)
+    with contextlib.suppress(BackupError):  # the check reports it
+        database = _running(change.service)
+        change = replace(change, logins=[_observed(database, one) for one in change.logins])
     change = replace(change, token=secrets.token_hex(8))
     CHANGES.mkdir(mode=0o700, parents=True, exist_ok=True)
     _file(change.service).unlink(missing_ok=True)
@@ -139,8 +145,10 @@ def begin(change: Change, may_change: bool) -> Verdict:
     if verdict is Verdict.ACCEPTED:
         return verdict
     database = _running(change.service)
-    _follow_in_background(change, database.container)
-    _set(database, change, [one.password for one in change.logins])
+    try:
+        _set(database, change, [one.password for one in change.logins])
+    finally:
+        _follow_in_background(change, database.container)
     return Verdict.CHANGED
 
 
@@ -148,7 +156,7 @@ def _settle(database: Database, change: Change) -> None:
     """Give the server the passwords of the release that its container belongs to."""
     present = [database.setting(*one.variables) for one in change.logins]
     pairs = zip(change.logins, present)
-    wanted = [text if text == one.password else one.old or text for one, text in pairs]
+    wanted = [one.old if text == one.outdated else text for one, text in pairs]
     _set(database, change, wanted)
 
 
