@@ -46,6 +46,12 @@ _POSTGRES_OPTIONS = "-c default_transaction_read_only=off -c standard_conforming
 # MariaDB's image may first run a temporary server without networking. MySQL has none here, but
 # turns networking off together with the passwords.
 _MYSQL_READY = "SELECT NOT @@skip_networking OR @@version NOT LIKE '%MariaDB%';"
+# A server that resolves no names ignores the accounts of named hosts, and cannot change them.
+_MYSQL_ACCOUNTS = """
+SELECT @@version;
+SELECT HEX(user), HEX(host), plugin FROM mysql.user
+WHERE NOT @@skip_name_resolve OR host = 'localhost' OR host LIKE '%:%' OR host NOT REGEXP '[a-z]';
+"""
 _MYSQL_SHAPING = re.compile(r"--(?:lower.case.table.names|innodb.page.size)=\w+")
 
 
@@ -105,8 +111,7 @@ class Accounts:
         if self.program == POSTGRES:
             statements = [_postgres_change(user, text) for user, text in passwords.items()]
         else:
-            query = "SELECT @@version; SELECT HEX(user), HEX(host), plugin FROM mysql.user;"
-            version, *rows = self._run(query, admin, secret).splitlines()
+            version, *rows = self._run(_MYSQL_ACCOUNTS, admin, secret).splitlines()
             statements = [first, "SET sql_mode = '';\n"]
             for row in rows:
                 *names, plugin = row.split("\t")
@@ -120,7 +125,7 @@ class Accounts:
             self._run(statements, user, password)
         except ExitError as error:
             # A server may quote the statement in its message.
-            raise BackupError(re.sub(r"(?s)['\"].*", "…", str(error))) from None
+            raise BackupError(re.sub(r"(?s)\s['\"].*", " …", str(error))) from None
 
     def _run(self, statements: str, user: str, password: str) -> str:
         client: Sequence[str] = [*mysql.QUERY, f"--user={user}", "--binary-mode"]
