@@ -35,7 +35,6 @@
   vars:
     release_probe: true
     release_keeps_images: true
-    change_password: true  # a renewable secret may be the password of the stack's own database
 
 - name: Delete the old secrets
   hosts: swarm_primary

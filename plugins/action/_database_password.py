@@ -29,7 +29,6 @@ from ..plugin_utils.release import database_passwords as passwords
 from ..plugin_utils.release.database_passwords import RULE, Due, Verdict
 from ..plugin_utils.release.inputs import RoleInputs
 from ..plugin_utils.release.stack_role import StackAction
-from ..plugin_utils.runtime.variables import Variables
 
 PATIENCE = 90  # the seconds between a new password and the deployment, without jobs
 
@@ -70,8 +69,7 @@ class ActionModule(StackAction):
 
     @property
     def _may_change(self) -> bool:
-        values = Variables(self._templar, self.variables)
-        return self._returns or flag(values, "change_password")
+        return self._returns or flag(self._task.args, "may_change")
 
     def _on_node(self, step: str, due: Due) -> dict[str, Any]:
         """Return the node's `verdict`, or the `problem`. The task does not fail."""

@@ -25,6 +25,10 @@ options:
   service:
     description: The database's service, without its stack's name.
     type: str
+  may_change:
+    description: A server that rejects the passwords gets them. A rollback needs no consent.
+    type: bool
+    default: false
   results:
     description: For V(judged), the result of each service.
     type: list
@@ -60,6 +64,7 @@ def main() -> None:
         argument_spec={
             "step": {"type": "str", "choices": STEPS},
             "service": {"type": "str"},
+            "may_change": {"type": "bool", "default": False},
             "results": {"type": "list", "elements": "dict"},
             "planned": {"type": "str"},
             "request": {"type": "str", "no_log": True},

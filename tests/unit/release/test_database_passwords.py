@@ -16,7 +16,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import 
 )
 from tests.unit.function_stand_ins import DEPLOY
 from tests.unit.release import test_role
-from tests.unit.stand_ins import OURS, Stage
+from tests.unit.stand_ins import OURS, Stage, role
 
 SECRET = "new-9f3a7c"
 
@@ -94,7 +94,7 @@ module.exit_json(verdict="changed" if is_set else VERDICT, failed=not VERDICT, m
 STEPS = ("node checked", "node changed", "node undone", "node ended", "docker_stack", DEPLOY)
 
 
-def released(tmp_path, monkeypatch, verdict, document=NEW, answers=None, **given):
+def released(tmp_path, monkeypatch, verdict, document=NEW, answers=None, consents=False):
     def staged(folder, rows):
         stage = Stage(folder, rows, {"_database_password": NODE.replace("VERDICT", repr(verdict))})
         with (stage.swarm / "plugins/action/_release_plan.py").open("a") as file:
@@ -103,8 +103,12 @@ def released(tmp_path, monkeypatch, verdict, document=NEW, answers=None, **given
         return stage
 
     monkeypatch.setattr(test_role, "Stage", staged)
+    defaults = {"module_defaults": {f"{OURS}._database_password": {"may_change": consents}}}
+    monkeypatch.setattr(
+        test_role, "role", lambda name, **given: [role(name, **given)[0] | defaults]
+    )
     plan = {"compose": document}
-    done = test_role.released(tmp_path, answers, plan=plan, stack_nodes={"one": "m1"}, **given)
+    done = test_role.released(tmp_path, answers, plan=plan, stack_nodes={"one": "m1"})
     assert SECRET not in done.output
     return done, [name.removeprefix("node ") for name in done.order(*STEPS)]
 
@@ -121,7 +125,7 @@ def test_a_password_that_the_server_rejects_is_not_released(tmp_path, monkeypatc
     [("", NEW, "has not confirmed: it is down"), ("rejected", stack(SECRET, "old"), "URL of web")],
 )
 def test_consent_does_not_lock_a_client_out(tmp_path, monkeypatch, verdict, document, message):
-    done, steps = released(tmp_path, monkeypatch, verdict, document, change_password=True)
+    done, steps = released(tmp_path, monkeypatch, verdict, document, consents=True)
     assert (done.code, steps) == (2, ["checked", "ended"]), done.output
     assert message in done.output
 
@@ -129,7 +133,7 @@ def test_consent_does_not_lock_a_client_out(tmp_path, monkeypatch, verdict, docu
 @pytest.mark.extended
 @pytest.mark.parametrize(("verdict", "consents"), [("accepted", False), ("rejected", True)])
 def test_a_password_that_works_is_released(tmp_path, monkeypatch, verdict, consents):
-    done, steps = released(tmp_path, monkeypatch, verdict, change_password=consents)
+    done, steps = released(tmp_path, monkeypatch, verdict, consents=consents)
     assert (done.code, steps) == (0, ["checked", "changed", "docker_stack", "ended"]), done.output
     request = done.of("node changed")[0]["args"]
     (login,) = request["change"]["logins"]
@@ -141,6 +145,6 @@ def test_a_failed_release_sets_the_old_password_before_its_rollback(tmp_path, mo
     bad = {**test_role.GOOD, "verdict": "rolled_back", "services": {}}
     answers = {f"{OURS}.stack_verdict": [({}, bad), ({}, test_role.GOOD)]}
     answers[f"{OURS}._container_save"] = [({}, {})]
-    done, steps = released(tmp_path, monkeypatch, "rejected", NEW, answers, change_password=True)
+    done, steps = released(tmp_path, monkeypatch, "rejected", NEW, answers, consents=True)
     expected = ["checked", "changed", "docker_stack", "undone", "docker_stack", "ended"]
     assert (done.code, steps) == (2, expected), done.output
