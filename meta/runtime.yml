@@ -10,6 +10,7 @@ action_groups:
     - _container_save
     - _database_handover
     - _database_moved
+    - _database_password
     - _database_reopen
     - _database_upgrade
     - _engine_start

@@ -17,6 +17,7 @@
   module_defaults:
     # A dry run logs nobody in, and this manager may not have been logged in yet.
     monsterstack.swarm._image_info: {logins: "{{ __registries_tried }}"}
+    monsterstack.swarm._database_password: {may_change: "{{ change_password | default(false) | bool }}"}
   vars:
     registry_credentials_dir: "{{ credentials_folder }}"
     registry_secret_key: "{{ __secret_key }}"

@@ -87,6 +87,13 @@
           run_once: true
           when: archive is defined and not ansible_check_mode
 
+        - name: Read the passwords that the databases must keep
+          monsterstack.swarm._database_password:
+            step: described
+          register: restore_passwords
+          delegate_to: "{{ preflight_plan.primary }}"
+          run_once: true
+
         - name: Stop the services and exchange the data
           ansible.builtin.import_tasks: tasks/volumes_replace.yml
           vars:

@@ -37,6 +37,7 @@
   monsterstack.swarm._volume_restore:
     state: staged
     volumes: "{{ __own }}"
+    passwords: "{{ restore_passwords.volumes | default(omit) }}"
   when: __own | length > 0
 
 - name: Stop the services

@@ -33,6 +33,7 @@ playbooks:
   maintenance_page.yml: turns a stack's maintenance page on or off
   adopt.yml: takes over a running stack without a restart
   rotate_secrets.yml: replaces renewable passwords while the services run
+  rotate_password.yml: gives a stack's database a new password
   lint.yml: checks a stack's files for problems on this cluster
   probe.yml: sends requests through every node, and counts failures
   volume_move.yml: moves a volume to another node or to shared storage
@@ -129,6 +130,10 @@ command_groups:
     rotate secrets:
       examples: [rotate secrets]
       details: It replaces the secrets that definition.yml lists under `renewable`. A project from 'init' has none at first.
+    rotate password:
+      examples: [rotate password, rotate password db]
+      details: It works for a stack's own PostgreSQL, MariaDB and MySQL. It stores a random password in the vault, changes it in
+        the server, and releases the values. To choose the password, use 'env set' and 'deploy --change-password'.
     scale: {examples: [scale web=3 worker=2]}
     restart: {examples: [restart web]}
     stop:
@@ -273,6 +278,7 @@ commands:
   start.yml: {optional: [stack]}
   maintenance_page.yml: {required: [state], suggests: {state: ["on", "off"]}, asks_if: {state: "on"}, stops: clients get only the page}
   adopt.yml: {optional: [stack]}
+  rotate_password.yml: {name: rotate password, optional: [service], asks: true, stops: the database and its clients restart}
   rotate_secrets.yml: {name: rotate secrets, asks: true}
   volume_move.yml:
     name: volume move
@@ -393,7 +399,7 @@ words:
        scale.yml, site.yml, start.yml, stats.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml,
        volume_import.yml, move_database.yml, volume_keep.yml, recover.yml,
        rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml,
-       link.yml, open.yml]
+       link.yml, open.yml, rotate_password.yml]
   stacks_dir:
     kind: path
     help: the folder with your stacks
@@ -404,7 +410,7 @@ words:
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
        start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml, recover.yml,
        rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml,
-       link.yml, open.yml]
+       link.yml, open.yml, rotate_password.yml]
   credentials_dir:
     kind: path
     help: the folder for passwords and keys; by default credentials/ beside the inventory
@@ -416,7 +422,7 @@ words:
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
        volume_restore.yml, volume_import.yml, move_database.yml, volume_keep.yml, recover.yml,
        rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml,
-       link.yml, open.yml]
+       link.yml, open.yml, rotate_password.yml]
   tag:
     kind: text
     help: the version to release; by default the running one
@@ -441,6 +447,11 @@ words:
     kind: bool
     default: false
     help: gives the running release today's variables and secrets, and changes nothing else
+    playbooks: [rolling_update.yml]
+  change_password:
+    kind: bool
+    default: false
+    help: gives the server of a stack's own database the password that its variable has now
     playbooks: [rolling_update.yml]
   close:
     kind: bool
@@ -472,6 +483,7 @@ words:
       init.yml: *web
       logs.yml: the service whose logs to show; by default all
       restart.yml: the service to restart; by default all, one at a time
+      rotate_password.yml: the database's service; by default all
       scale.yml: the service to scale
       stats.yml: the service to measure; by default all
       upgrade_database.yml: the PostgreSQL service, such as db
@@ -479,7 +491,7 @@ words:
       volume_restore_file.yml: the service, if several have their own data at the path
     playbooks:
       [add.yml, exec.yml, init.yml, logs.yml, restart.yml, scale.yml, stats.yml, upgrade_database.yml, volume_keep.yml,
-       volume_restore_file.yml]
+       volume_restore_file.yml, rotate_password.yml]
   replicas:
     kind: whole
     least: 1
@@ -588,7 +600,7 @@ words:
        restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml, rotate_secrets.yml, scale.yml, site.yml,
        start.yml, stop.yml, teardown.yml, volume_move.yml, volume_restore.yml, volume_import.yml, move_database.yml,
        volume_keep.yml, rehearse.yml, upgrade_database.yml, volume_load.yml, volume_restore_file.yml,
-       link.yml, open.yml]
+       link.yml, open.yml, rotate_password.yml]
   recreate:
     kind: names
     asks: true
@@ -931,7 +943,7 @@ words:
        rebalance.yml, restart.yml, restore.yml, rollback.yml, rolling_update.yml, rotate_ca.yml,
        rotate_secrets.yml, scale.yml, site.yml, start.yml, stop.yml, teardown.yml, volume_move.yml,
        registry_prune.yml, volume_restore.yml, volume_import.yml, recover.yml, rehearse.yml, upgrade_database.yml,
-       volume_load.yml,
+       volume_load.yml, rotate_password.yml,
        open.yml]
   release_lock:
     kind: name

@@ -37,12 +37,13 @@ from ..module_utils.stackfile.compose_values import ComposeError
 from ..module_utils.stackfile.private_ports import declaring_text
 from ..plugin_utils._compat import controller_pid
 from ..plugin_utils.edge.secrets import with_host_names
+from ..plugin_utils.env.database_accounts import texts_of
 from ..plugin_utils.output import lint_report, printing, progress
 from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.preflight.container_choice import protect_or_ask
 from ..plugin_utils.preflight.container_data import TO_SAVE, ContainerData, Mode
 from ..plugin_utils.preflight.skip_checks import is_return, skip_checks
-from ..plugin_utils.release import early_steps, import_question, plan_report
+from ..plugin_utils.release import database_passwords, early_steps, import_question, plan_report
 from ..plugin_utils.release.inputs import RoleInputs
 from ..plugin_utils.release.planner import Planner, RejectedError
 from ..plugin_utils.release.remote_manager import RemoteManager
@@ -202,7 +203,11 @@ class ActionModule(StackAction):
             at_risk = self._protect_data(request, planned.comparison, manager)
         if at_risk.get("failed"):
             return at_risk
-        if at_risk.get(TO_SAVE) or request.config.name in self._restored:
+        if releases and planned.lint and not plan.rejections:
+            secrets = texts_of(self._inputs.secrets) if request.secret_names else {}
+            if due := database_passwords.due(manager, request, planned.comparison.compose, secrets):
+                at_risk["passwords"] = list(map(encode, due))
+        if at_risk.get(TO_SAVE) or "passwords" in at_risk or request.config.name in self._restored:
             plan = replace(plan, prepare=replace(plan.prepare, prepares=True))
         if OBJECTS in plan.deploy.parts:
             wanted = self._stage_call(request, planned.comparison, [OBJECTS])

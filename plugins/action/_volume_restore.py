@@ -20,7 +20,8 @@ class ActionModule(printing.Speaking):
         args = self._task.args
         is_staging = self._task.action.endswith("_volume_restore") and args.get("state") == "staged"
         keys = ("file", "is_copy", "upgrade")
-        if is_staging and any(volume.get(key) for volume in args["volumes"] for key in keys):
+        loads = is_staging and any(volume.get(key) for volume in args["volumes"] for key in keys)
+        if loads or args.get("passwords"):
             args["program"] = zipped_program()
         with progress.following(self, task_vars, f"{printing.machine(self, task_vars or {})}: "):
             return super().run(tmp, task_vars)

@@ -76,6 +76,10 @@ options:
     description: Set by the action plugin, to load dumps where the node may lack the program.
     type: str
     default: ""
+  passwords:
+    description: The result C(volumes) of _database_password. The restored databases get these.
+    type: str
+    default: ""
   refresh:
     description: With V(discarded), shared volumes whose cached folder entries are outdated.
     type: list
@@ -265,6 +269,8 @@ def stage(engine: Engine, wanted: Api, tar_folder: Path, program: str = "") -> N
         for note in notes:
             progress.event(f"{name}: {note}")
         Path(path_of_data).rename(root)
+    if wanted.get("passwords"):
+        set_passwords(wanted, root, program)
     command("sync", "-f", str(root))
     if path:
         check_target(root, path)
@@ -273,6 +279,15 @@ def stage(engine: Engine, wanted: Api, tar_folder: Path, program: str = "") -> N
     if not is_plain(volume):
         with opened(volume) as folder:
             check_target(root, host_path(str(folder), scratch) if bound_folder(volume) else folder)
+
+
+def set_passwords(wanted: Api, root: Path, program: str) -> None:
+    """Give a restored database its service's passwords. A failure does not stop the restore."""
+    request = json.dumps({**wanted["passwords"], "root": str(root)})
+    try:
+        archive_dumps.run_zipped(program, "passwords", text=request)
+    except ArchiveError as error:
+        progress.event(f"{wanted['name']}: the database keeps its backup's passwords: {error}")
 
 
 def fetch(engine: Engine, wanted: Api, folder: Path, program: str) -> str:
@@ -470,7 +485,7 @@ def has_old_data(engine: Engine, wanted: Api) -> bool:
         return bool(file.is_file() and file.read_text("ascii").strip() == wanted["old"]["version"])
 
 
-def fill(engine: Engine, wanted: Api, tar_folder: Path) -> None:
+def fill(engine: Engine, wanted: Api, tar_folder: Path, program: str = "") -> None:
     """Stage and replace a volume, unless another stack that mounts it has just done so."""
     name = wanted["name"]
     with node_program.LOCK.with_suffix(".fill").open("w") as turn:
@@ -479,7 +494,7 @@ def fill(engine: Engine, wanted: Api, tar_folder: Path) -> None:
         if wanted["restored"] is not None and last["time"] > wanted["restored"]:
             return
         try:
-            stage(engine, wanted, tar_folder)
+            stage(engine, wanted, tar_folder, program)
             alone(replace, engine, wanted)
         finally:
             remove_scratch(engine, name)
@@ -502,6 +517,8 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         info = engine.get("/info")
         node = {"node_id": info["Swarm"]["NodeID"], "hostname": info.get("Name", "")}
         return {"changed": False, **node, **found(engine)}
+    passwords = json.loads(module.params["passwords"] or "{}")
+    volumes = [{**one, "passwords": passwords.get(one["name"])} for one in volumes]
     for wanted in [] if module.check_mode else volumes:
         try:
             if state == "staged":
@@ -517,7 +534,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
                 alone(take_back, engine, wanted)
             elif state == "filled":
                 progress.event(f"restoring {wanted['name']}")
-                fill(engine, wanted, folder)
+                fill(engine, wanted, folder, module.params["program"])
             else:
                 remove_scratch(engine, wanted["name"])
                 if wanted["file"]:
@@ -571,6 +588,7 @@ def main() -> None:
             },
             "folder": {"type": "path", "default": "/var/lib/monsterstack-swarm-archive"},
             "program": {"type": "str", "default": "", "no_log": True},
+            "passwords": {"type": "str", "default": "", "no_log": True},
             "refresh": {"type": "list", "elements": "str", "default": []},
             **ENGINE_OPTIONS,
         },

@@ -60,6 +60,10 @@ def test_a_deleted_row_and_a_deleted_file_come_back_from_the_backup(shop, undo):
     assert cluster().stack_tasks("shop") == tasks
 
 
+def test_a_dry_run_names_the_account_that_would_get_a_password(shop):
+    assert dry_run(shop.run, "rotate", "password").changed
+
+
 def test_a_new_major_version_is_rejected_with_the_command_that_upgrades(shop):
     image = push_postgres_18(shop, cluster().managers[0])
     with shop.editing("compose.yml") as document:

@@ -19,12 +19,12 @@ from . import tar_files
 from .tar_files import ArchiveError, Substitutes
 
 
-def run_zipped(program: str, *arguments: str) -> str:
-    """Return the program's output. Raises ArchiveError."""
+def run_zipped(program: str, *arguments: str, text: str = "") -> str:
+    """Return the program's output; `text` is its input. Raises ArchiveError."""
     with tempfile.NamedTemporaryFile(suffix=".zip") as file:
         file.write(base64.b64decode(program))
         file.flush()
-        code, output, errors = commands.run([sys.executable, file.name, *arguments])
+        code, output, errors = commands.run([sys.executable, file.name, *arguments], text)
     if code:
         raise ArchiveError(" ".join(errors.split()))
     return output

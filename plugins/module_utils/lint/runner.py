@@ -218,7 +218,7 @@ def judge(
     # These rules depend on other stacks, unreachable nodes or running tasks, so ignoring them is
     # never reported as unused.
     broken = {finding.rule for finding in findings} | {"route-neighbour", "place-away"}
-    broken |= {"container-database", "container-data", "route-debugger"}
+    broken |= {"container-database", "container-data", "route-debugger", "database-password"}
     adjusted = raised(findings, wishes.get("errors") or ())
     if wishes.get("strict"):
         adjusted = [

@@ -166,6 +166,7 @@ RULES: dict[str, Rule] = {
     "database-unpinned": _guess("a database's tag without a version"),
     "database-volume": _guard("a database without a volume, whose image declares none"),
     "database-version": _guard("a database server on the data of another major version"),
+    "database-password": _guard("a new password in a database's variable that its server rejects"),
     "database-mount": _barrier("PostgreSQL 18 or later with a mount at `/var/lib/postgresql/data`"),
     "data-image-update": _notice("a pull that gives a service with data a newer image"),
     "database-wipe": replace(

@@ -31,7 +31,7 @@ from ...module_utils.stackfile.compose_values import ComposeError
 from ...module_utils.stackfile.gate import Consent
 from ...module_utils.stackfile.schedule import Schedule, ScheduleError, is_cronjob
 from ...module_utils.volumes import image_volumes
-from . import volume_commands
+from . import database_passwords, volume_commands
 from .remote_manager import RemoteManager, image_request
 
 UNMARKED = (
@@ -100,6 +100,8 @@ class Planner:
         options = replace(options, node_volumes=self._known.get("node_volumes", ()))
         options = replace(options, network_mounts=self._known.get("network_mounts", {}))
         compared, summary = comparison.compare(manager, options, manager, digest_of)
+        if config.values_only:
+            compared = database_passwords.with_databases_first(compared)
         if request.purpose is not Purpose.EVALUATE and compared.with_action("new"):
             moved = move_record.recorded(
                 config.name, manager.get("/configs"), request.state.running
@@ -260,8 +262,10 @@ def _comparison_options(
         if places := config.values_only:
             document = values_only.applied(recorded["redeployable"], compose.load(text), places)
             body = compose.dump(document)
-        text = file_head(stack) + body
         lines = recorded.get("newer_images", [])
+        if config.recorded and (kept := database_passwords.kept(engine, stack, recorded)):
+            body, lines = kept.text, [*lines, kept.line]
+        text = file_head(stack) + body
         if secrets := recorded.get("kept_secrets"):
             lines = [*lines, f"secrets that stay as the site opened: {', '.join(secrets)}"]
         # Jobs are no part of a recorded release, unless they were services then.

@@ -50,10 +50,18 @@
       loop_control: *each_host
       delegate_to: "{{ __stack_node }}"
 
+    - name: Fill | Read the passwords that the databases must get
+      monsterstack.swarm._database_password:
+        step: described
+        planned: "{{ stack_fill.stack | default('') }}"
+      register: __stack_logins
+      when: stack_filled.hosts | length > 0
+
     - name: Fill | Fetch the backups into the volumes
       monsterstack.swarm._volume_restore:
         state: filled
         volumes: "{{ stack_filled.hosts[__stack_node] }}"
+        passwords: "{{ __stack_logins.volumes | default('') }}"
       loop: "{{ stack_filled.hosts | list }}"
       loop_control: *each_host
       delegate_to: "{{ __stack_node }}"

@@ -9,6 +9,12 @@
   ansible.builtin.include_tasks: inspect.yml
   when: stack_plan.work.inspect.inspects
 
+- name: Prepare | Check the new passwords of databases
+  ansible.builtin.include_tasks: passwords.yml
+  vars:
+    __stack_password_step: checked
+  when: stack_plan.passwords is defined
+
 - name: Prepare | Restore the data of a recovery
   ansible.builtin.include_tasks: recover.yml
   when: stack_plan.work.stack in stack_recovery.restores | default([])
@@ -78,6 +84,12 @@
     stack: "{{ stack_plan.work.stack }}"
     holds: "{{ stack_plan.work.prepare.holds }}"
   when: stack_plan.work.prepare.holds | length > 0
+
+- name: Prepare | Give the databases their new passwords
+  ansible.builtin.include_tasks: passwords.yml
+  vars:
+    __stack_password_step: changed
+  when: stack_plan.passwords is defined and stack_plan.work.deploys
 
 - name: Prepare | Run the jobs
   ansible.builtin.include_tasks: before.yml

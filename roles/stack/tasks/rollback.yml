@@ -10,6 +10,12 @@
       loop: "{{ stack_plan.request.config.nodes.values() | list }}"
       delegate_to: "{{ item }}"
 
+    - name: Rollback | Give the databases their old passwords
+      ansible.builtin.include_tasks: passwords.yml
+      vars:
+        __stack_password_step: undone
+      when: stack_plan.passwords is defined
+
     # A rollback has no start order, and a writer may exit without its database.
     - name: Rollback | Start the database that the bad release was to replace
       ansible.builtin.include_tasks: start.yml

@@ -98,6 +98,12 @@
       when: stack_record.next | length > 0
   # A rejection after the nodes' inspection replaces `stack_plan` with its failure, and leaves nothing to end.
   always:
+    - name: Leave each database with the password of its service
+      ansible.builtin.include_tasks: passwords.yml
+      vars:
+        __stack_password_step: ended
+      when: stack_plan.passwords is defined and stack_plan.work.deploys
+
     - name: End the move of a database
       ansible.builtin.include_tasks: database_end.yml
       when:

@@ -123,6 +123,7 @@ def restored(folder, staged):
         "_credentials_plan": [({}, {"folder": str(folder), "kept": {}})],
         "_stack_lock": [({}, {"others_worked": False})],
         "_volume_backup_info": [({}, listed)],
+        "_database_password": [({"step": "described"}, {"volumes": "{}"})],
         "_volume_restore": [
             ({"state": state}, staged if state == "staged" else {"volumes": {}})
             for state in ("found", "staged", "replaced", "discarded")

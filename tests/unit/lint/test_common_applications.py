@@ -24,7 +24,6 @@ BASE = "Web, worker, migration and database"
 # Each row: a section, and the steps of a first release.
 SECTIONS = {
     BASE: ["db", "migrate"],
-    "A database's password": ["db", "password", "migrate"],
     "WebSockets, gRPC and TCP": ["db", "migrate"],
 }
 # The page says that the lint asks for these.
@@ -38,7 +37,7 @@ def test_every_example_is_tested():
 @pytest.mark.parametrize(("title", "order"), SECTIONS.items())
 def test_each_example_passes_the_lint_and_starts_in_the_documented_order(title, order):
     files = {one: BLOCKS[one]["docker-compose.yml"] for one in (BASE, title)}
-    stack = conversion.read(files, {"DB_PASSWORD": "new", "OLD_DB_PASSWORD": "old"}, str)
+    stack = conversion.read(files, {"DB_PASSWORD": "new"}, str)
     assert stack.findings + stack.remarks == []
     defined = yaml.safe_load({**BLOCKS[BASE], **BLOCKS[title]}["definition.yml"])
     assert check_definition("definition.yml", defined) == []

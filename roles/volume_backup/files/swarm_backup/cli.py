@@ -19,6 +19,7 @@ usage: swarm-backup backup | drill | prune   a job; `systemctl start swarm-backu
        swarm-backup substitutes VOLUME ROOT FOLDER   dumps a volume's databases for an archive
        swarm-backup load VOLUME ROOT FOLDER          loads an archive's dump
        swarm-backup upgrade VOLUME ROOT FOLDER JSON  copies PostgreSQL into another major version
+       swarm-backup passwords                tests or sets a database's passwords; it reads JSON
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import NoReturn
 
-from . import archives, copies, live_dump, upgrade, whereabouts
+from . import archives, copies, live_dump, passwords, upgrade, whereabouts
 from .dumps import restore
 from .engine import docker
 from .jobs import (
@@ -156,7 +157,7 @@ def without_repository(command: str, volume: str, root: str, folder: str, *more:
 
 def main(command: str = "", *arguments: str) -> int:
     others = ["finish", "restic", "snapshots", "left-out", "remember", "fetch", "install"]
-    others += ["claim", "take-over", "due", "stack", "hold"]
+    others += ["claim", "take-over", "due", "stack", "hold", "passwords"]
     if command not in (*JOBS, *others, *WITHOUT_REPOSITORY):
         print(__doc__, file=sys.stderr)
         return 2
@@ -164,6 +165,9 @@ def main(command: str = "", *arguments: str) -> int:
         signal.signal(number, interrupted)
     file = CONFIG.with_suffix(".json.new") if command == "install" else CONFIG
     try:
+        if command == "passwords":
+            print(passwords.run(json.load(sys.stdin)))
+            return 0
         if command in WITHOUT_REPOSITORY:
             without_repository(command, *arguments)
             return 0
