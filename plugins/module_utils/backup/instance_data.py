@@ -78,6 +78,7 @@ def plan(
     if request.snapshot in times.NOW:
         request = replace(request, snapshot="")
     copies: dict[str, Source] = {}
+    moments: list[int] = []
     for name in _written_by(stack, request.volume, volumes):
         if _is_shared(stack, volumes[name], volumes):
             notes.append(f"{name} stays as it is, because another stack uses it.")
@@ -92,6 +93,7 @@ def plan(
                 return LoadPlan(errors=[str(problem)])
             else:
                 copies[name] = replace(source, volume=name, stack=stack, path="")
+                moments.append(_last_backup(source, restores.selected(request, sources)))
     keys = [] if request.volume else origin.keys
     if not (copies or keys):
         text = f"{stack} has no volume {request.volume or 'or database'} that can get such data."
@@ -99,7 +101,7 @@ def plan(
         return LoadPlan(errors=[*notes, f"{text} {remedy}"])
     result = _volumes_plan(request, {name: volumes[name] for name in copies}, nodes, copies)
     if result.hosts or not copies:
-        _add_databases(result, stack, replace(origin, keys=keys), _moment(request, copies))
+        _add_databases(result, stack, replace(origin, keys=keys), _moment(request, moments))
         result.lines.append(
             f"The copy is not anonymised: everyone who can use {stack} sees production's data. "
             "Of earlier copies of production, only the last is kept."
@@ -121,9 +123,14 @@ def _volumes_plan(
     return LoadPlan(**vars(restores.plan(own, volumes, nodes, list(copies.values()))))
 
 
-def _moment(request: Request, copies: Mapping[str, Source]) -> str:
+def _last_backup(source: Source, allowed: Sequence[Source]) -> int:
+    """Return until when a snapshot has all of its volume's files. An empty volume has none."""
+    own = (one for one in allowed if (one.volume, one.cluster) == (source.volume, source.cluster))
+    return max([source.time, *(one.time for one in own if one.empty)])
+
+
+def _moment(request: Request, moments: Sequence[int]) -> str:
     """Return the time for the databases. No row may name a file that the snapshots lack."""
-    moments = [source.time for source in copies.values()]
     moment = min(moments) if moments else times.last_second(request.snapshot)
     return times.shown_time(moment) if moment else "now"
 

@@ -64,6 +64,15 @@ def test_a_volume_gets_the_snapshot_of_its_twin_and_the_database_the_same_moment
     assert result.databases == [{**request, "time": "1970-01-01T00:01:00"}]
 
 
+def test_a_volume_that_is_empty_now_does_not_make_the_database_old():
+    """The volume gets its last snapshot that may have files."""
+    lineage = {"stack": "shop", "cluster": "c", "born": 30, "tagged": True, "empty": True}
+    empty = Source("e", "shop_media", "m1", 9000, 9000, **lineage)
+    result = plan("shop_media", "test_media", dumps=[empty])
+    assert [entry["source"] for entry in result.hosts["m1"]] == ["7200"]
+    assert [one["time"] for one in result.databases] == ["1970-01-01T02:30:00"]
+
+
 def test_the_time_of_a_dump_loads_the_files_that_were_saved_after_it():
     dump = Source("d", "shop_db", "m1", 7190, 7190, stack="shop", cluster="c", is_dump=True)
     result = plan("shop_media", "test_media", dumps=[dump], snapshot="1970-01-01T01:59:50")
