@@ -4,7 +4,8 @@ One process can run the files in order. Two processes are quicker: each takes th
 machine, and `wait_for` holds a test until the other machine has reached a point.
 
     m1: the shop of 1.1 is upgraded (2, 4) and stops (5); then the store is recovered (6)
-    m2: the store of 2.0 gets backups (1); the shop is rehearsed (3) and moves in (5)
+    m2: the store of 2.0 gets backups (1); the shop is rehearsed (3) and moves in (5);
+        then the journal migrates and is recovered (9)
 """
 
 import contextlib
