@@ -34,7 +34,9 @@ PHASES = ("inspect", "prepare", "deploy", "verify", "finish")
 OLD, NEW = (f"sha256:{digit * 64}" for digit in "12")
 RUNNING = {
     "current": {"number": 1, "tag": "1", "images": {"web": f"web:1@{OLD}"}},
-    "releases": [{"number": 1, "tag": "1", "when": "on Monday"}],
+    "releases": [
+        {"number": 1, "tag": "1", "when": "on Monday", "verdict": "converged", "images": {}}
+    ],
     "secrets": [],
     "versions": {"web": 7},
     "running": {"web": {"replicas": 2, "image": "web:1"}},
@@ -63,7 +65,7 @@ configs:
 LOCK_MODULE = f"""#!/usr/bin/python
 from ansible.module_utils.basic import AnsibleModule
 
-names = ("stack", "state", "owner", "wait", "envelope_key")
+names = ("stack", "state", "owner", "wait", "watch", "envelope_key")
 module = AnsibleModule({{name: dict(type="raw") for name in names}}, supports_check_mode=True)
 module.exit_json(others=[], held=False, **{RUNNING!r})
 """
