@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
+from ..dialect.mounts import absolute, volume_key
 from ..engine.client import Engine
 from ..engine.manager_tools import Tools, inspect_image
 from ..model.api import Api
@@ -36,6 +37,14 @@ def _is_unchecked(notes: Notes, body: Api) -> bool:
     return bool(notes.ready_port and not body.get("healthcheck"))
 
 
+def _stand_in(service: str, last: ImageConfig, recorded: Api) -> ImageConfig:
+    """Return the earlier image without the VOLUMEs that the user mounted. They may have moved."""
+    mounted = (recorded["services"].get(service) or {}).get("volumes") or ()
+    sources = {mount.get("source") for mount in mounted}
+    kept = [path for path in last.volumes if volume_key(service, absolute(path)) in sources]
+    return replace(last, volumes=kept)
+
+
 def read(
     engine: Engine, tools: Tools, document: Api, recorded: Api, pulls: bool
 ) -> dict[str, ImageConfig]:
@@ -59,7 +68,7 @@ def read(
                 lacks_check[name] = unchecked
                 wanted[reference] = unchecked or wanted.get(reference, False)
         elif last:
-            image = replace(image or last, has_shell=last.has_shell)
+            image = replace(image or _stand_in(name, last, recorded), has_shell=last.has_shell)
         if image:
             found[name] = image
     pulled = tools.pull(wanted) if wanted else {}
