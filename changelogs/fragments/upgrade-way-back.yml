@@ -6,7 +6,7 @@ bugfixes:
     data, unless the new one has accepted a write. ``start`` takes the same way back after an interruption.
   - >-
     ``deploy --upgrade-database`` dumps with the new version's program, keeps the volume's other files, and compares no
-    generated columns.
+    generated columns. An index whose function has unqualified names no longer fails the comparison.
   - >-
     PostgreSQL - a dump that is loaded into a newer major version keeps the rights on the schema ``public`` and the role
     grants of other superusers. Settings that the new version lacks are commented out.

@@ -49,7 +49,7 @@ class ActionModule(_env_files.ActionModule):
         )
         for warning in change.warnings:
             self._display.warning(warning)
-        asked = {"stack": stack, "values_only": "true", "change_password": "true"}
+        asked: dict[str, Any] = {"stack": stack, "values_only": "true", "change_password": "true"}
         quoted = partial(show, quoted=True)
         if further_run.run(
             "rolling_update", quoted, values=context.values, own=["service"], **asked

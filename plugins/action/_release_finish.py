@@ -114,9 +114,9 @@ class ActionModule(StackAction):
             *([record] if record else []),
             *self.registered("stack_plan").get("releases", ()),
         ]
-        records = sorted(map(dict, records), key=lambda one: -one["number"])
+        newest_first = sorted(map(dict, records), key=lambda one: -one["number"])
         databases = [full_name(config.name, key) for key in config.databases]
-        return job_runs.advice(config.name, current.number, records, databases)
+        return job_runs.advice(config.name, current.number, newest_first, databases)
 
     def _finish(self, outcome: ReleaseOutcome, after: FollowUp) -> dict[str, Any]:
         plan, following = self._plan, outcome.next_step(self._plan, after)

@@ -21,11 +21,15 @@ CREATE TABLE child (own int) INHERITS ("a b"); ALTER TABLE "a b" ADD late int DE
 INSERT INTO child (own, late) VALUES (1, 2); CREATE TABLE nothing ();
 CREATE DATABASE "second=db"; ALTER SYSTEM SET work_mem = '7MB';
 """
-# The stemmer of 18 gives another value.
+# The stemmer of 18 gives another value, and the index's function has an unqualified name.
 SEARCH = """
 CREATE TABLE posts (body text,
   s tsvector GENERATED ALWAYS AS (to_tsvector('english', body)) STORED);
 INSERT INTO posts VALUES ('We added a cart');
+CREATE FUNCTION trimmed(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT $1';
+CREATE FUNCTION plain(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT $1';
+CREATE INDEX ON posts (plain(body));
+CREATE OR REPLACE FUNCTION plain(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT trimmed($1)';
 """
 OLD_HABITS = """
 ALTER SYSTEM SET vacuum_defer_cleanup_age = 5;

@@ -115,7 +115,7 @@ def due(manager: Engine, request: ReleaseRequest, document: Api, contents: Conte
         placed = [one for one in tasks if one["ServiceID"] == service["ID"] and one.get("NodeID")]
         if _gets_other_data(stack, account, document, service["Spec"]) or not (placed or good):
             continue
-        task = max(placed, key=_liveliness, default={})
+        task: Api = max(placed, key=_liveliness, default={})
         host = request.config.nodes.get(hostnames.get(task.get("NodeID", ""), ""), "")
         known = [
             one.password

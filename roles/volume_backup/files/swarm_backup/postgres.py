@@ -55,11 +55,15 @@ SELECT format('UPDATE pg_catalog.pg_authid SET rolpassword = %L WHERE rolname = 
 """
 DATABASES = "SELECT json_agg(datname) FROM pg_database WHERE datallowconn"
 # A dump may change the order of inherited columns, and a new extension has other rows. A load
-# computes generated columns anew, and servers before 12 have no attgenerated.
+# computes generated columns anew, and servers before 12 have no attgenerated. The planner reads the
+# functions of a table's indexes, and must find their unqualified names.
 CHECKSUMS = r"""
-SELECT format(
-  $$SELECT json_build_array(%L::text, count(*),
-    sum(('x' || left(md5(ROW(%s)::text), 15))::bit(60)::bigint)) FROM ONLY %s$$,
+SELECT statement FROM (
+SELECT 0, 'SET search_path = pg_catalog,' || string_agg(quote_ident(nspname), ',' ORDER BY nspname)
+FROM pg_namespace WHERE nspname !~ '^pg_'
+UNION ALL SELECT 1, format(
+  $$SELECT pg_catalog.json_build_array(%L::text, count(*),
+    sum(('x'::text || left(md5(ROW(%s)::text), 15))::bit(60)::bigint)) FROM ONLY %s$$,
   c.oid::regclass,
   (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attname) FROM pg_attribute a
    WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
@@ -67,6 +71,7 @@ SELECT format(
   c.oid::regclass)
 FROM pg_class c WHERE relkind = 'r' AND relpersistence <> 't' AND c.oid >= 16384 AND NOT EXISTS (
   SELECT FROM pg_depend WHERE (classid, objid, deptype) = (c.tableoid, c.oid, 'e'))
+) AS steps (rank, statement) ORDER BY rank
 \gexec
 """
 SAME_TEXT = (
