@@ -106,6 +106,6 @@ def listing_lines(repository: Api) -> list[str]:
         versions = [f"{name} {parse_reference(images[name]).tag or 'latest'}" for name in images]
         hashes = [text[:8] for text in (note.source.sha256, note.files_sha256) if text]
         parts = [f"sources {'-'.join(hashes)}"] * bool(hashes) + [", ".join(sorted(versions))]
-        parts += ["a later release's jobs have run"] * note.is_ahead
+        parts += ["a later release's jobs have run"] * bool(note.is_ahead and note.job_images)
         lines.append(f"{note.stack} from {shown_time(note.since)}: {note}; {'; '.join(parts)}")
     return lines
