@@ -88,7 +88,7 @@ class Journal(Application):
 
     def password(self):
         """Return the password that the database's container and its client both have."""
-        password = self.inside("db", "printenv POSTGRES_PASSWORD").strip()
+        password = self.inside("db", "sh -c 'echo $POSTGRES_PASSWORD'").strip()
         assert f":{password}@" in self.inside("web", "printenv DATABASE_URL")
         return password
 
