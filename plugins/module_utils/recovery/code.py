@@ -69,8 +69,10 @@ def release_of_data(
         if keeps_postgres:
             return last
         last = replace(last, is_ahead=False)
-    if not main or choice.get("existing") == "keep":
+    if choice.get("existing") == "keep":
         return last
+    if not main:  # volumes without a snapshot start empty, so they need the jobs
+        return replace(last, is_ahead=False) if last and last.with_data else last
     key = next(one.get("release", "") for one in repository["snapshots"] if one["id"] == main.id)
     if not (then := notes.get(key)):
         return None

@@ -83,6 +83,15 @@ def test_the_jobs_run_on_an_empty_postgres():
     assert not code.release_of_data(listed, "shop", {}, keeps_postgres=False).is_ahead
 
 
+@pytest.mark.parametrize(
+    ("with_data", "choice", "skips_jobs"),
+    [(["db"], {}, False), (["db"], {"existing": "keep"}, True), ([], {}, True)],
+)
+def test_the_jobs_run_on_volumes_that_start_empty(with_data, choice, skips_jobs):
+    listed = repository([], note(1), FAILED | {"with_data": with_data})
+    assert code.release_of_data(listed, "shop", choice).is_ahead is skips_jobs
+
+
 RESTORES = {
     "older than a job": (taken(1.5, 1), BOTH, "older than a migration that this code needs"),
     "older than the code": (taken(1.5, 1), (note(1), note(2, jobs="1")), 'Edit") runs.'),
