@@ -85,6 +85,19 @@ def _database(service: str) -> Database | None:
     return max(own, key=lambda one: one.running, default=None)
 
 
+def _has_foreign_data(service: str) -> bool:
+    """Return whether a service mounts a database's files that no recognized server has."""
+    return any(
+        any(Path(mount["Source"]).glob(f"{depth}{name}"))
+        for one in docker("GET", "/containers/json?all=true")
+        if (one.get("Labels") or {}).get(SERVICE) == service and one["State"] == "running"
+        for mount in (docker("GET", f"/containers/{one['Id']}/json") or {}).get("Mounts") or ()
+        if mount.get("Source") and not databases_in(mount.get("Name") or mount["Source"])
+        for depth in ("", "*/", "*/*/")
+        for name in ("PG_VERSION", "ibdata1")
+    )
+
+
 def _accounts(database: Database) -> Accounts:
     data = database.server.folder(mounted_root(database))
     return Accounts(database.container, database.server.program, data)
@@ -99,6 +112,8 @@ def _running(service: str) -> Database:
 def check(change: Change) -> Verdict:
     """Return whether the server accepts the logins. Raises BackupError if that is unknown."""
     if not (database := _database(change.service)):
+        if _has_foreign_data(change.service):
+            raise BackupError("its image is not a stock one, so change the password by hand.")
         return Verdict.ACCEPTED
     server = _accounts(database)
     if not (database.running or accounts.has_data(server.program, server.data)):
