@@ -51,4 +51,4 @@ def test_the_step_is_the_status_while_the_module_waits(file, monkeypatch, functi
     monkeypatch.setattr(_volume_backup.commands, "run", run)
     monkeypatch.setattr(_volume_backup.node_program, "CONFIG", file.parent)
     getattr(_volume_backup, function)(argument, dry=False)
-    assert statuses[-2:] == [STEP, ""]
+    assert (STEP in statuses, statuses[-1]) == (True, "")

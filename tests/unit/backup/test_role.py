@@ -114,6 +114,7 @@ def restored(folder, staged):
     volume = {"stacks": ["monsterstack"], "services": ["monsterstack_redis"], "interrupted": []}
     volume |= {"running": ["id"], "eligible": ["id"], "driver": "local", "remote": False}
     snapshot = {"id": "a" * 64, "volume": "data", "host": "m1", "time": 1, "used": 1}
+    snapshot["stack"] = "monsterstack"
     listed = {"volumes": {"data": {**volume, "create": None}}, "snapshots": [snapshot]}
     listed |= {"founded": 0, "active": {}}
     answers = {

@@ -123,6 +123,7 @@ def engine(monkeypatch):
         server.routes = {
             "/version": {},
             "/nodes": [],
+            "/configs": [],
             "/info": {"Swarm": {"NodeID": "n"}},
             "/tasks": [task(1, "running")],
             "/services": [{"ID": "s", "Spec": SERVICE}],

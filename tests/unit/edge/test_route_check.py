@@ -194,7 +194,7 @@ def test_a_route_response_decides_between_warning_failure_and_rollback(
     assert outcome.rolls_back(plan) == (effect == "fails_release")
     assert bool(outcome.failure) == effect.startswith("fails")
     assert bool(outcome.remarks) == (effect == "warning")
-    assert [route["effect"] for route in Release.of(outcome).routes] == [effect]
+    assert [route["effect"] for route in Release.of(outcome, {}, {}).routes] == [effect]
 
 
 @pytest.mark.parametrize(("now", "worked"), [(400, True), (403, True), (500, False)])

@@ -588,6 +588,7 @@ def test_every_rule_has_a_case() -> None:
     }  # test_env_files.py, test_staging.py
     elsewhere |= {"staging-equal"}  # test_cli_env.py
     elsewhere |= {"staging-open", "staging-outside"}  # test_openings.py
+    elsewhere |= {"database-password"}  # test_database_passwords.py
     elsewhere |= {"route-scheme"}  # test_proxies.py
     # test_swarmkit.py
     elsewhere |= {"spec-rejected", "task-rejected", "place-cpus", "place-missing"}

@@ -82,7 +82,8 @@ def test_new_values_after_a_failed_release_keep_the_sources_that_run():
         result = store.record(engine, {**usual, "verdict": "converged", **options}, dry=True)
         configs.append(config({**result["record"], "compose": None}))
     assert result["number"] == 3
-    assert {key: result["record"][key] for key in good} == good | {"source": FIX | {"sha256": ""}}
+    unknown = {"sha256": "", "author": ""}
+    assert {key: result["record"][key] for key in good} == good | {"source": FIX | unknown}
 
 
 @pytest.mark.parametrize("number", range(1, 8))

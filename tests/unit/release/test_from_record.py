@@ -12,7 +12,7 @@ from tests.unit.stand_ins import OURS, Stage
 
 TOKEN = "shop_api_token_0123456789ab"
 SCALE = {"web": {"replicas": 5, "instead_of": 2}}
-FIRST = {"number": 1, "tag": "1.0", "when": "on Monday"}
+FIRST = {"number": 1, "tag": "1.0", "when": "on Monday", "verdict": "converged", "images": {}}
 RUNNING = {
     "current": {"number": 2, "tag": "2.0", "secrets": [TOKEN], "scale": SCALE},
     "previous": FIRST,

@@ -21,6 +21,7 @@ from tests.unit.release.test_recordings import OURS, UPDATE, release
 from tests.unit.results.test_run_result import BACK, BAD, GOOD, finished, plan
 
 FIX = {"commit": "f" * 40, "subject": "Fix the total", "has_edits": False, "author": "Ann"}
+FIX |= {"sha256": ""}
 NEWER = {"commit": "a" * 40, "subject": "Add a page", "has_edits": True, "author": "Bob"}
 OF_FIX = 'commit ffffffff "Fix the total", by Ann.'
 OF_NEWER = 'From commit aaaaaaaa "Add a page" with uncommitted edits, by Bob.'
