@@ -1,6 +1,6 @@
 ---
 cluster:
-default: "55269ed5"
+default: "4d06cd07"
 hosts:
 monitoring:
 one-server:
