@@ -8,6 +8,8 @@ from typing import Any
 
 import click
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import inventory_syntax
+
 from . import access, playbook
 from .collection import PROGRAM, Invocation, Subcommand, is_flag, option_name, reworded
 from .completion import complete_replicas, complete_value
@@ -79,6 +81,9 @@ def project_with_inventory(given: access.Access) -> Project:
             f"No {CONFIG} in this folder or above it names an inventory. Create a project "
             f"with '{PROGRAM} init DIR', or name an inventory with -i."
         )
+    sources = [Path(path).expanduser() for path in given.values("-i")]
+    if problem := inventory_syntax.in_hosts_files(sources or project.paths("inventory", ",")):
+        raise click.ClickException(problem)
     if not given.has_vault_password:
         project.check_vault_password()
     return project

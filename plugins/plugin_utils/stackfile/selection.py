@@ -142,7 +142,8 @@ def text_of(file: Path) -> str:
 def nodes_of(file: Path) -> yaml_parser.Node | None:
     """Parse a definition.yml. Raises AnsibleOptionsError, also for limits and duplicate keys."""
     try:
-        return yaml_parser.parse(text_of(file))
+        # Unlike Docker's client, Ansible reads only UTF-8.
+        return yaml_parser.parse(bytes_of(file).decode("utf-8-sig"))
     except yaml_parser.YamlError as problem:
         text = f"{file}, {problem}"
     except OSError as problem:

@@ -1,4 +1,8 @@
 ---
+- name: Name a file of the inventory that cannot be parsed
+  hosts: "{{ lookup('monsterstack.swarm._judged_on', preload=false) }}"
+  gather_facts: false
+
 - name: Resolve the nodes' connection settings
   hosts: managers:~(managers|workers)$
   become: true
