@@ -7,6 +7,7 @@ import argparse
 import re
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import (
@@ -55,6 +56,8 @@ def settings() -> str:
 
 
 def _kind(key: Key) -> str:
+    if key.short:
+        return f"{_kind(key.short)} or {_kind(replace(key, short=None))}"
     inside = _kind(key.each) if key.each else "…"
     if key.kind == "dictionary":
         return f"{{NAME: {inside}}}" if key.each else "{…}"

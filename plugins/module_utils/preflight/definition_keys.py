@@ -11,8 +11,10 @@ from typing import Any
 
 from ..model.findings import Finding, error
 from ..model.text import did_you_mean
-from ..stackfile.definition import FILE, SCHEMA, VARIABLE, Key, is_stack_file
+from ..stackfile.definition import FILE, IN_SERVICE, SCHEMA, VARIABLE, Key, is_stack_file
+from ..stackfile.job_entries import name_of
 from ..stackfile.route_values import typed
+from ..stackfile.schema import as_mapping
 
 # Each kind has a name for messages, and the YAML types that it accepts.
 _KINDS = {
@@ -32,6 +34,7 @@ _REMEDIES = {
     "dictionary": "Write NAME: VALUE, each on a line of its own.",
 }
 _PLAIN = (str, int, float, datetime.date, Mapping, list, tuple, type(None))
+_JOB_NAME = re.compile(r"[a-zA-Z0-9]+(?:[-_]+[a-zA-Z0-9]+)*")
 _TEMPLATE = re.compile(r"\{[{%]")
 
 
@@ -66,7 +69,31 @@ def check_evaluated(file: str, definition: Mapping[str, Any]) -> dict[str, list[
             found[name] = _check(where, key, value, evaluated=True)
         elif value and key.kind in ("list", "dictionary") and not name.endswith("secrets"):
             found[name] = _check(where, Key(key.kind), value, evaluated=True)
+    taken: list[str] = []
+    for name in ("before", "schedule"):
+        if definition.get(name) and not found[name]:
+            found[name] = _check_commands(f"{file}: {VARIABLE}.{name}", definition[name], taken)
     return {name: findings for name, findings in found.items() if findings}
+
+
+def _check_commands(where: str, jobs: Any, taken: list[str]) -> list[Finding]:
+    """Return the errors of the jobs that are commands, and add their names to `taken`."""
+    found = []
+    entries = jobs.items() if isinstance(jobs, Mapping) else ((name_of(one), one) for one in jobs)
+    for name, entry in entries:
+        place, lacking = f"{where}.{name}", IN_SERVICE.keys() - as_mapping(entry).keys()
+        if len(lacking) == 1:
+            key = lacking.pop()
+            found.append(
+                error(f"{place}.{key}", "it is missing", f"Add it: {IN_SERVICE[key].help}.")
+            )
+        elif not lacking and name in taken:
+            found.append(error(place, "another job has this name", "Rename one of them."))
+        elif not lacking and not _JOB_NAME.fullmatch(str(name)):
+            remedy = "Use letters and digits, with - or _ between them."
+            found.append(error(place, "it is no name for a job", remedy))
+        taken += [] if lacking else [name]
+    return found
 
 
 def _check_routes(where: str, routes: Sequence[Mapping[str, Any]]) -> list[Finding]:
@@ -107,8 +134,10 @@ def _check(where: str, key: Key, value: Any, evaluated: bool = False) -> list[Fi
         return []  # a value that Ansible Vault encrypted is not decrypted here
     if value is None:
         return [error(where, "it has no value", "Give it one, or take the key out.")]
-    wanted, right = _KINDS[key.kind]
     found = _kind_of(value)
+    if key.short and found != _KINDS[key.kind][0]:
+        key = key.short
+    wanted, right = _KINDS[key.kind]
     if evaluated and found == "a text" and _reads_as(value, key.kind):
         found = wanted
     if found not in right:

@@ -45,6 +45,7 @@ class StackConfig:
     cluster: dict[str, Any] = field(default_factory=dict)
     volumes: dict[str, Any] = field(default_factory=dict)
     schedule: dict[str, Any] = field(default_factory=dict)
+    commands: dict[str, Any] = field(default_factory=dict)  # each is an encoded JobCommand
     databases: dict[str, Any] = field(default_factory=dict)
     data_folders: dict[str, str] = field(default_factory=dict)  # local paths by volume
     compose_paths: list[str] = field(default_factory=list)  # the plain stack files
@@ -118,7 +119,7 @@ class StackConfig:
 
     def without_contents(self) -> StackConfig:
         """Drop the values that only rendering needs. They are large and may hold passwords."""
-        return replace(self, document={}, settings={}, configs={})
+        return replace(self, document={}, settings={}, configs={}, commands={})
 
 
 class Purpose(str, Enum):

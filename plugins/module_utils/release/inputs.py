@@ -14,6 +14,7 @@ from typing import Any
 
 from ..images import data_images
 from ..images.resolution import kept_images, path_in_registry
+from ..model.codec import encode
 from ..model.references import parse_reference, registry_of
 from ..model.registries import host_of
 from ..model.run import REGISTRY_HOST
@@ -93,6 +94,7 @@ class Inputs:
     links: list[dict[str, Any]]
     shared_networks: list[str]
     volumes: dict[str, Any]
+    commands: dict[str, Any] = field(default_factory=dict)  # each is an encoded JobCommand
 
 
 def stack_inputs(
@@ -211,6 +213,7 @@ def stack_inputs(
         links=links_of(replace(definition, settings=settings), edge),
         shared_networks=definition.shared_networks,
         volumes=definition.volumes,
+        commands={job: encode(command) for job, command in definition.commands.items()},
     )
 
 

@@ -18,7 +18,7 @@ from ..model.references import familiar, parse_reference
 from ..records import history
 from ..records.stored import Record
 from ..rollout import timing
-from ..stackfile import compose, databases, dialect, start_order
+from ..stackfile import compose, databases, dialect, job_sources, start_order
 from ..stackfile.compose_values import ComposeError
 from . import deployable, sequence
 
@@ -31,7 +31,8 @@ KEPT_OF_DEPLOY = ("labels", "placement", "resources")
 # This label marks a job that validates secrets: it runs when a secret that it mounts changes.
 CHECKS_SECRETS = "monsterstack.swarm.checks-secrets"
 NOT_FOR_JOBS = ("depends_on", "healthcheck", "ports", "restart")
-# This top-level key of a release's file maps each job from `depends_on` to its settings' hash.
+# This top-level key of a release's file maps each job from `depends_on` to its settings' hash,
+# and each job that is a command in another service to the hash of that command.
 DONE = "x-monsterstack-jobs"
 
 
@@ -78,6 +79,9 @@ def split(document: Document, before: Sequence[str]) -> tuple[dict[str, Any], di
             )
         jobs[name] = _as_job(services.pop(name) or {}, name in awaited)
     done = {name: _job_hash(document, name) for name in awaited if name not in before}
+    for name, source in job_sources.sources(document).items():
+        if name in jobs:
+            done[name] = history.sha256([source, jobs[name].get("command")])
     return {**document, "services": services, **({DONE: done} if done else {})}, jobs
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from ..dialect.supplied import Supplied
 from ..model.redaction import HIDDEN, SHORTEST_ALONE, SHORTEST_SECRET
-from ..stackfile import compose, objects
+from ..stackfile import compose, job_sources, objects
 from ..stackfile.schema import as_mapping, pairs
 from . import jobs
 
@@ -23,6 +23,8 @@ OFFLINE = (
 MASKED = f"# {HIDDEN} stands for a value from a vault, an env file or the inventory.\n"
 # These keys hold free text, and so may hold a password of any length.
 FREE_TEXT = ("command", "driver_opts", "entrypoint", "environment", "labels", "options", "test")
+# These labels have only the names of hosts and stacks, where a mask would give a short value away.
+_ROUTE = re.compile(r"traefik\.[\w.-]+\.(?:(?:service|middlewares)=.*|rule=Host\(`[^`]*`\))")
 
 
 def offline_text(
@@ -76,7 +78,7 @@ def masked_text(text: str, supplied: Supplied, vault: Collection[str], template:
         key = path[2] if len(path) > 2 else ""
         if key == "image" or not isinstance(value, str):
             return value
-        if not set(FREE_TEXT) & set(path[2:]):
+        if not set(FREE_TEXT) & set(path[2:]) or _ROUTE.fullmatch(f"{path[-1]}={value}"):
             return _without(value, anywhere)
         # The translation splits a command into words, and with it a value that has spaces.
         own = supplied.values.get(key, []) if key != "environment" else []
@@ -84,12 +86,13 @@ def masked_text(text: str, supplied: Supplied, vault: Collection[str], template:
         return _without(_without(value, anywhere), [*own, *words, *vault], whole=True)
 
     result = masked(document, ())
+    sources = job_sources.sources(document)
     for name, body in as_mapping(result.get("services")).items():
         environment = pairs(as_mapping(body).get("environment"))
         hidden = {
             entry: HIDDEN
             for entry, value in environment.items()
-            if entry in supplied.entries.get(name, ())
+            if entry in supplied.entries.get(sources.get(name, name), ())
             or (template and value and str(value) not in template)
         }
         if hidden:

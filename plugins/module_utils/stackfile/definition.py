@@ -51,7 +51,8 @@ class Key:
     entries, or a dictionary's values under free names. `keys` describes
     fixed names. Without `each` and `keys`, any content is valid. `fits` tests a value, and `like`
     describes that test. `filled` rejects an empty list. `help` is a phrase without a full stop.
-    `recheck` validates the entries again after templating.
+    `recheck` validates the entries again after templating. A value of the kind of `short` has that
+    schema instead.
     """
 
     kind: str
@@ -63,12 +64,25 @@ class Key:
     fits: Callable[[Any], bool] = bool
     filled: bool = False
     recheck: bool = False
+    short: Key | None = None
 
 
 TEXT = Key("text")
 VALUE = Key("value")
 TEXTS = Key("list", each=TEXT)
 PATTERN = Key("text", like="a regular expression", fits=_is_pattern)
+
+# A job that is a command in another service has these keys.
+IN_SERVICE = {
+    "service": Key("text", "the service whose image, values and mounts the command gets"),
+    "command": Key(
+        "list",
+        "the command; a text with a shell's syntax runs in `sh`",
+        each=VALUE,
+        like="a command",
+        short=Key("text", like="a command", fits=lambda text: bool(text.strip())),
+    ),
+}
 
 # The probe and the smoke test describe the expected response with these keys.
 ANSWER = {
@@ -253,16 +267,24 @@ SCHEMA = Key(
         ),
         "before": Key(
             "list",
-            "services of the stack file that run once per release, to their end, before the others "
+            "commands, or services of the stack file, that run once per release before the others "
             "change, for example a database migration",
-            each=TEXT,
+            recheck=True,
+            each=Key(
+                "dictionary",
+                keys={
+                    "name": Key("text", "the job's name, such as migrate", required=True),
+                    **{name: replace(key, required=True) for name, key in IN_SERVICE.items()},
+                },
+                short=TEXT,
+            ),
         ),
         "backup_before_jobs": Key(
             "truth", "whether a release backs up the stack's volumes before it runs its jobs"
         ),
         "schedule": Key(
             "dictionary",
-            "services of the stack file that run at set times: [scheduled jobs](jobs.md)",
+            "commands, or services of the stack file, that run [at set times](jobs.md)",
             recheck=True,
             each=Key(
                 "dictionary",
@@ -273,6 +295,7 @@ SCHEMA = Key(
                     "timezone": Key("text", "its time zone, such as Europe/Paris (default: UTC)"),
                     "timeout": Key("value", "how long a run may take, such as 10m (default: 1h)"),
                     "previews": Key("truth", "whether further instances of the stack run it too"),
+                    **IN_SERVICE,
                 },
             ),
         ),
@@ -323,7 +346,7 @@ SCHEMA = Key(
                     "path": Key(
                         "text",
                         "the path prefix (default: /)",
-                        like="a path that begins with / and has none of ? # % and no comma",
+                        like="a path that begins with / and has none of ? # %, spaces and commas",
                         fits=is_path,
                     ),
                     "service": Key("text", "the service of the stack file", required=True),

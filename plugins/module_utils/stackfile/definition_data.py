@@ -13,6 +13,7 @@ from typing import Any, TypeVar
 
 from ..model.run import flag
 from .dialect import COMPOSE, SWARM
+from .job_entries import JobCommand, commands_in, name_of
 from .schema import as_list, as_mapping
 
 # The definition's templates read this variable: .env, overridden by the inventory's NAME_env.
@@ -113,8 +114,20 @@ class Definition(CarriedKeys):
 
     @property
     def jobs(self) -> list[str]:
-        """The services that run to their end, in a release or at set times."""
-        return [*self.before, *self.schedule]
+        """The stack file's services that run to their end, in a release or at set times."""
+        commands = self.commands
+        return [name for name in (*self.before, *self.schedule) if name not in commands]
+
+    @property
+    def commands(self) -> dict[str, JobCommand]:
+        """The other jobs, each of which is a command in a service."""
+        return commands_in(self.written.get("before"), self.schedule)
+
+    @property
+    def names(self) -> list[str]:
+        """The names of services, jobs and hosts, which messages may have."""
+        hosts = (str(as_mapping(route).get("host")) for route in self.routes)
+        return [*self.settings, *self.images, *self.build, *self.before, *self.schedule, *hosts]
 
 
 def lists_override(files: object) -> bool:
@@ -147,6 +160,8 @@ def _read(key: Field[Any], written: Mapping[str, object]) -> Any:
         return dict(as_mapping(value))
     if not isinstance(default, list):
         return value
+    if key.name == "before" and isinstance(value, (list, tuple)):
+        return [name_of(entry) for entry in value]
     if isinstance(value, (list, tuple)) or (key.name in SECRET_KEYS and isinstance(value, Mapping)):
         return list(value)
     # `files: "{{ x }}"` becomes one file name, because an empty list would select the default file.

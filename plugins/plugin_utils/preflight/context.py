@@ -66,7 +66,7 @@ from ..release.resolved_stack import ResolvedStack
 from ..release.returns import Return
 from ..runtime.variables import Variables
 from ..stackfile import plain_stacks
-from ..stackfile.documents import complete_stack, compose_document
+from ..stackfile.documents import complete_stack, compose_document, with_commands
 from ..stackfile.selection import asked_stack, content_of, defined, entry_of, listed_stacks
 from ..staging_env import lint as staging_lint
 
@@ -481,7 +481,8 @@ class Context:
     @cached_property
     def draft(self) -> Any:
         """The future stack file, still without digests and the full names of secrets."""
-        document = private_ports.declaring(self._rendered(), self.stack.definition.public_ports)
+        document = with_commands(self._rendered(), self.stack.commands, escapes=not self.plain)
+        document = private_ports.declaring(document, self.stack.definition.public_ports)
         if self.cluster.encryption:
             with contextlib.suppress(ComposeError):  # preflight reports it
                 document = encrypted(self.stack.name, document)

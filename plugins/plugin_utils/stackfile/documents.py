@@ -9,7 +9,7 @@ from ansible.errors import AnsibleFilterError
 
 from ...module_utils.lint import readings
 from ...module_utils.model import networks
-from ...module_utils.stackfile import compose, conversion
+from ...module_utils.stackfile import command_jobs, compose, conversion
 from ...module_utils.stackfile.compose_values import ComposeError
 
 
@@ -17,6 +17,14 @@ def compose_document(text: str) -> dict[str, Any]:
     """Parse a stack file. Raises AnsibleFilterError if the file is invalid."""
     try:
         return compose.load(readings.with_numbers_quoted(str(text)))
+    except ComposeError as error:
+        raise AnsibleFilterError(str(error)) from error
+
+
+def with_commands(document: Any, commands: Mapping[str, Any], escapes: bool) -> Any:
+    """Add the jobs that are commands. Raises AnsibleFilterError if one does not fit the file."""
+    try:
+        return command_jobs.added(document, commands, escapes)
     except ComposeError as error:
         raise AnsibleFilterError(str(error)) from error
 

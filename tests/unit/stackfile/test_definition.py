@@ -1,6 +1,7 @@
 """A stack's own file: what it may say, and how it is told what is wrong."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import date
 from typing import Any
 
@@ -116,8 +117,8 @@ JUDGED: dict[str, tuple[dict[str, Any], list[str]]] = {
         [
             "routes[0].host: it is not a name (bücher.example is xn--bcher-kva.example) or an "
             "address, without a port and https://. Correct it.",
-            "routes[0].path: it is not a path that begins with / and has none of ? # % and no comma"
-            ". Correct it.",
+            "routes[0].path: it is not a path that begins with / and has none of ? # %, spaces and "
+            "commas. Correct it.",
             "routes[1].host: it is not a name (bücher.example is xn--bcher-kva.example) or an "
             "address, without a port and https://. Correct it.",
             "routes[2].answer_within: it is not one of 1s, 2s, 5s, 10s. Correct it.",
@@ -190,6 +191,8 @@ def test_a_docker_stack_file_is_distinguished_from_a_definition() -> None:
 
 def kind(key: Key) -> str:
     """A key's kind as the page writes it, which is how YAML does."""
+    if key.short:
+        return f"{kind(key.short)} or {kind(replace(key, short=None))}"
     inside = kind(key.each) if key.each else "…"
     if key.kind == "dictionary":
         return f"{{NAME: {inside}}}" if key.each else "{…}"
