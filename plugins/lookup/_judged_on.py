@@ -10,26 +10,39 @@ description:
     passed over then.
   - Refuses C(--start-at-task) and C(--skip-tags) with C(always), C(tagged) or C(all), which pass
     over the tasks that judge.
+  - Names a file of the inventory's variables that cannot be parsed.
 options:
   _terms:
     description: None.
     type: list
     elements: str
+  preload:
+    description: Loads the plugins that the tasks of the collection's playbooks need.
+    type: bool
+    default: true
 """
 
+import sys
+from collections.abc import Mapping
 from typing import Any
 
 from ansible.errors import AnsibleOptionsError
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils import _compat
+from ..plugin_utils.output import masks
 from ..plugin_utils.runtime.forks import load_once
+from ..plugin_utils.stackfile import inventory_files
+
+PARSER_ERROR = 4  # Ansible's exit code for such a file
 
 
 class LookupModule(LookupBase):
     """See DOCUMENTATION."""
 
-    def run(self, _terms: list[Any], **_options: Any) -> list[str]:
+    def run(
+        self, _terms: list[Any], variables: Mapping[str, Any] | None = None, **options: Any
+    ) -> list[str]:
         if _compat.cli_option("start_at_task"):
             raise AnsibleOptionsError(
                 "--start-at-task skips preflight, which all other tasks need. Remove it: to "
@@ -41,5 +54,13 @@ class LookupModule(LookupBase):
                 f"--skip-tags {tag} skips preflight, which all other tasks need. Remove it."
             )
         # This lookup runs first, before Ansible forks.
-        load_once()
+        masks.apply()
+        try:
+            inventory_files.load(self._loader, variables or {})
+        except AnsibleOptionsError as problem:
+            # Ansible would show a line of this playbook as the error's place.
+            self._display.error(problem.message)
+            sys.exit(PARSER_ERROR)
+        if options.get("preload", True):
+            load_once()
         return ["all:localhost" if _compat.cli_option("subset") else "localhost"]

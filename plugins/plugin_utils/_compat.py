@@ -10,7 +10,8 @@ import gc
 import inspect
 import multiprocessing
 import os
-from collections.abc import Mapping, Set
+from collections.abc import Callable, Mapping, Set
+from types import SimpleNamespace
 from typing import Any
 
 from ansible import context
@@ -99,6 +100,21 @@ def unmask(values: Set[str]) -> None:
             _secret_masker._matcher = type(_secret_masker._matcher)()
             for form in _secret_masker._forms:
                 _secret_masker._matcher.add(form)
+
+
+def mask_only(hides: Callable[[str, int, int], bool]) -> None:
+    """Make Ansible mask a secret only where `hides(text, start, end)` says so.
+
+    Modules still get all secrets that their arguments have, and mask them in the nodes' journals.
+    """
+
+    def spans(text: str) -> list[tuple[int, int]]:
+        return [span for span in _secret_masker._matcher.spans(text) if hides(text, *span)]
+
+    view = copy.copy(_secret_masker)  # it shares the secrets and the lock
+    vars(view).pop("mask_string", None)
+    view._matcher = SimpleNamespace(spans=spans)
+    vars(_secret_masker)["mask_string"] = view.mask_string
 
 
 def role_call_variables(task: Any) -> Mapping[str, Any]:

@@ -22,7 +22,7 @@ from ...module_utils.results.run_result import RunResult
 from .. import _compat
 from .._compat import cli_option
 from ..runtime import ignored_folders, left_out
-from . import notifier, printing, public_values
+from . import masks, notifier, printing, public_values
 from .interruption import OpenReleases
 
 OURS = "monsterstack.swarm."
@@ -39,6 +39,7 @@ class CallbackModule(CallbackBase):
         name = Path(playbook._file_name).name
         self._began = time.time()
         self._has_started = False
+        self._masks = masks.apply()
         self._failed: list[str] = []
         self._unreachable: list[str] = []
         began = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(self._began))
@@ -53,7 +54,9 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         if not self._has_started:  # by now Ansible has read the inventory's vault files
             self._has_started = True
-            _compat.unmask(public_values.find(_compat.task_variables(task, host.get_name())))
+            variables = _compat.task_variables(task, host.get_name())
+            _compat.unmask(public_values.find(variables))
+            self._masks.learn(variables)
         self._open_releases.note_start(host.get_name(), task.action.rpartition(".")[2])
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:

@@ -51,7 +51,7 @@ from .. import _compat
 from ..applications import env_advice, on_server, public_secrets, unbuilt_files
 from ..applications import lint as application_lint
 from ..databases import postgres
-from ..output import printing
+from ..output import masks, printing
 from ..stackfile import as_typed, env_files, instances, plain_stacks
 from ..stackfile.selection import (
     NO_DEFINITION,
@@ -225,6 +225,7 @@ def describe(
     if tag_from["value"] is not None:
         values[tag_variable] = str(tag_from["value"])
     plain = on_server.read(folder, definition, values, name, stored)
+    masks.note_names(plain.names)
     findings += plain.read.findings
     derived: dict[str, Any] = {}
     if not findings:
@@ -437,6 +438,7 @@ def _resolve_stack(
     described.definition = replace(described.definition, derived_secrets=derived)
     described.definition = _without_gateways(described.definition, templar.available_variables)
     described.findings += invalid
+    masks.note_names(described.definition.names)
     given = templar.available_variables.get(inventory_variable(name, "secrets"), {})
     if not isinstance(given, Mapping | str) or (isinstance(given, str) and "{{" not in given):
         remedy = "Write NAME: value below it, or take it out."

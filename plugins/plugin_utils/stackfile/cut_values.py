@@ -23,6 +23,7 @@ from .env_files import Stored
 
 RULE = "env-dollar"
 _KEEP = "If a service runs with the shortened value and must keep it, write that value."
+_CUT = "a dollar cuts the value of {} short: it begins an unset variable"
 _DOLLAR = re.compile(r"\$(?:\$|([_a-zA-Z]\w*))", re.ASCII)
 _SEPARATORS = " \t\n=:/@,.-'\"("
 
@@ -77,14 +78,15 @@ class EnvFiles:
     passed: Sequence[Path]
     stored: Stored
 
-    def check(
+    def cuts(
         self,
         project: Project,
         document: Mapping[str, Any],
         values: Collection[str],
         given: Collection[str],
-    ) -> Iterator[Finding]:
-        """Report such dollars in the values that the `document` uses. `given` overrides .env."""
+    ) -> dict[Path, list[dotenv.Entry]]:
+        """Return the cut values that the `document` uses, by file. `given` overrides .env."""
+        cut: dict[Path, list[dotenv.Entry]] = {}
         texts: dict[Path, str] = {}
         entries: dict[Path, dict[str, dotenv.Entry]] = {}
         for path in (self.variables, *self.passed):
@@ -99,16 +101,31 @@ class EnvFiles:
                     continue
                 is_received = path in self.passed and name in received
                 if is_received or _is_used(name, project, texts.values()):
-                    yield self._finding(path, entry)
+                    cut.setdefault(path, []).append(entry)
+        return cut
 
-    def _finding(self, path: Path, entry: dotenv.Entry) -> Finding:
-        problem = f"a dollar cuts the value of {entry.name} short: it begins an unset variable"
-        action = "put the value in single quotes"
-        if self.stored.has(path):
-            command = f"monsterstack env set --stack {self.stack} {entry.name}"
-            action = f"run `{command}`, and type the whole value"
-        remedy = f"If the dollar belongs to the value, {action}. {_KEEP}"
-        return error(f"{path}:{entry.line}", problem, remedy, RULE)
+    def findings(self, cuts: Mapping[Path, Sequence[dotenv.Entry]]) -> Iterator[Finding]:
+        for path, cut in cuts.items():
+            if self.stored.has(path):
+                yield self._in_vault(path, cut)
+            else:
+                yield from (_on_disk(path, entry) for entry in cut)
+
+    def _in_vault(self, path: Path, cut: Sequence[dotenv.Entry]) -> Finding:
+        """Report all values of the vault's copy at once. Its lines may not be those on the disk."""
+        names = [entry.name for entry in cut]
+        command = f"`monsterstack env set --stack {self.stack} {' '.join(names)}`"
+        remedy = (
+            f"If the dollar belongs to the value, run {command}, and type the whole value. "
+            f"The file on the disk does not count. {_KEEP}"
+        )
+        where = f"the vault's copy of {self.stored.key(path)}"
+        return error(where, _CUT.format(", ".join(names)), remedy, RULE)
+
+
+def _on_disk(path: Path, entry: dotenv.Entry) -> Finding:
+    remedy = f"If the dollar belongs to the value, put the value in single quotes. {_KEEP}"
+    return error(f"{path}:{entry.line}", _CUT.format(entry.name), remedy, RULE)
 
 
 def _is_used(name: str, project: Project, env_texts: Collection[str]) -> bool:

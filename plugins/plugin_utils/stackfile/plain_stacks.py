@@ -68,6 +68,13 @@ class PlainStack:
         """The files that the vault can replace."""
         return [*self.env_files, *self.mounted]
 
+    @property
+    def names(self) -> list[str]:
+        """The paths of the files, and the services, volumes and the like that they name."""
+        sections = (part for one in self.project.documents.values() for part in one.values())
+        keys = [str(key) for section in sections for key in as_mapping(section)]
+        return [*self.project.texts, *keys]
+
     def uses(self, variable: str) -> bool:
         return any(line_of(text, variable) for text in self.texts)
 
@@ -308,9 +315,11 @@ def _read_files(
             if kind is Format.DOTENV
         ]
         written = cut_values.EnvFiles(stack_name, result.env_files[0].path, passed, stored)
-        cuts = list(written.check(project, stack.document, values, given))
-        places = {cut.where for cut in cuts}  # their warnings about unset variables are replaced
-        remarks = [kept for kept in remarks if os.path.normpath(kept.where) not in places] + cuts
+        cuts = written.cuts(project, stack.document, values, given)
+        # Their warnings about unset variables are replaced.
+        places = {f"{path}:{entry.line}" for path, cut in cuts.items() for entry in cut}
+        remarks = [kept for kept in remarks if os.path.normpath(kept.where) not in places]
+        remarks += written.findings(cuts)
     if not stack.findings:
         stack.document = readings.with_numbers_noted(project.texts.values(), stack.document)
         own = (PWD, "COMPOSE_PROJECT_NAME", str(definition.tag_variable or TAG_VARIABLE))

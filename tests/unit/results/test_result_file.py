@@ -100,21 +100,22 @@ def test_the_collections_vault_files_mask_their_secrets_but_not_their_settings(t
         "registry_user": "deploy",
         "registry_port": 5000,
         "registry_password": "hunter2",
-        "registries": [{"address": "hub.example.com", "username": "twin", "password": "twin"}],
+        "registries": [{"address": "hub.example.com", "username": "otter", "password": "otter"}],
         "docker_engine_proxy": "http://me:pw@proxy",
-        "vault_own": "mine",
+        "vault_own": "walrus",
+        "vault_weak": "no",
     }
-    public, secret = "STRIPE_KEY DEBUG deploy 5000 hub.example.com", "hunter2 twin mine"
+    public, secret = "STRIPE_KEY DEBUG deploy 5000 hub.example.com does not", "hunter2 otter walrus"
     stage = Stage(tmp_path / "stage", {})
     file = stage.inventory.parent / "group_vars/all/00-cluster.yml"
     file.parent.mkdir(parents=True)
     vault = VaultLib([("default", VaultSecret(b"open-sesame"))])
     file.write_bytes(vault.encrypt(json.dumps(content)))
     (tmp_path / "password").write_text("open-sesame")
-    said = task("say", refuse=True, lines=f"{public} {secret} http://me:pw@proxy")
+    said = task("say", refuse=True, lines=f"{public} {secret} http://me:pw@proxy vault_weak=no")
     play = {"hosts": "m1", "gather_facts": False, "tasks": [said]}
     done = stage.play([play], f"--vault-password-file={tmp_path}/password", hosts={"m1": {}})
-    expected = public + " $REDACTED$" * 4
+    expected = public + " $REDACTED$" * 4 + " vault_weak=$REDACTED$"
     assert expected in done.output.splitlines()
     result = json.loads((stage.folder / "artifacts/staged/result.json").read_text())
     assert result["errors"] == [expected]

@@ -6,10 +6,17 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import s
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import dropped, readings
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import Level
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import compose, dotenv
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import env_text
+from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
+    Definition,
+)
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import (
+    env_text,
+    plain_stacks,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.documents import (
     complete_stack,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
 from tests.unit.playing import needs_client
 from tests.unit.stackfile.test_stack_folders import MAIN, read, services, web
 
@@ -154,6 +161,17 @@ def test_other_dollars_pass(tmp_path, files):
 def test_a_cut_value_in_dotenv_has_one_finding(tmp_path):
     plain = read(tmp_path, CUT["in .env"], dialect="compose")
     assert [remark.rule for remark in plain.read.remarks] == ["env-dollar"]
+
+
+def test_cut_values_in_the_vault_name_that_copy_and_one_command(tmp_path):
+    read(tmp_path, {".env": "A='k7$Rt9'\nB='k7$Rt9'", MAIN: web(env_file=".env")})
+    key = Stored.of(tmp_path, {}).key(tmp_path / ".env")
+    stored = Stored.of(tmp_path, {key: "A=k7$Rt9\nB=k7$Rt9"})
+    plain = plain_stacks.read(tmp_path, Definition(dialect="compose"), {}, "shop", stored)
+    (found,) = errors(plain)
+    assert found.where == f"the vault's copy of {key}"
+    assert "`monsterstack env set --stack shop A B`" in found.remedy
+    assert "Rt9" not in str(plain.read.remarks)
 
 
 def test_a_cut_value_that_the_inventory_overrides_passes(tmp_path):
