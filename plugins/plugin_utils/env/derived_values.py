@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Derive a staging instance's values from production's, without its secrets and its other systems.
 
-Names and shapes decide, and in doubt a value is left empty. staging_env/lint.py judges the result.
+Uses, names and shapes decide, and in doubt a value is left empty.
+staging_env/lint.py judges the result.
 """
 
 import base64
@@ -14,7 +15,7 @@ from dataclasses import dataclass, field
 from enum import Enum
 from functools import partial
 
-from ...module_utils.model.secret_names import ISSUED
+from ...module_utils.model.secret_names import ISSUED, is_about_secret
 from . import secret_marks
 from .project_code import NO_CODE, ProjectCode
 
@@ -22,10 +23,12 @@ _SECRET = re.compile(r"PASS|PWD|SECRET|KEY|TOKEN|SALT|PEPPER|DSN|WEBHOOK|CREDENT
 # The application chooses these secrets itself, unless their names also match ISSUED.
 _OWN = re.compile(
     r"(?:PASS(?:WORD|WD)?|PWD|SALT|PEPPER"
-    r"|(?:^|_)(?:APP|AUTH|ENCRYPTION|JWT|LOGGED_IN|NONCE|SIGNING)_KEY"
+    r"|(?:^|_)(?:APP|AUTH|ENCRYPTION|FERNET|JWT|LOGGED_IN|NONCE|SIGNING)_KEY"
     r"|(?:^|DJANGO_|FLASK_|APP_)SECRET_KEY(?:_BASE)?"
     r"|(?:^|APP_|AUTH_|COOKIE_|JWT_|SESSION_)SECRET(?:_KEY)?)$"
 )
+_ACCOUNT = re.compile(r"(?:POSTGRES|MYSQL|MARIADB)_(?:USER|DB|DATABASE)")
+_FERNET = re.compile(r"(?:ENCRYPTION|FERNET)_KEY=[\w+/-]{43}=$")
 _ADDRESS = re.compile(
     r"(?:^|_|PG)(?:HOSTS?|HOSTNAME|SERVERS?|ADDR(?:ESS)?|ENDPOINT|BROKERS?|BUCKET)(?:_NAME)?$"
 )
@@ -56,6 +59,7 @@ class Deriver:
     """`hosts` are production's route hosts, and `compose` is the text of its Compose files.
 
     The `shared` variables keep production's values. One `key` always gives the same new secrets.
+    `uses` are the other names under which services get a variable.
     """
 
     stack: str
@@ -65,6 +69,7 @@ class Deriver:
     compose: str = ""
     shared: Collection[str] = ()
     code: ProjectCode = NO_CODE
+    uses: Mapping[str, Collection[str]] = field(default_factory=dict)
     key: str = field(default_factory=lambda: secrets.token_hex(32), repr=False)
     origins: dict[str, Origin] = field(default_factory=dict)
     # Production's secrets and their replacements. Secrets that were equal stay equal.
@@ -75,9 +80,9 @@ class Deriver:
         for name, value in production.items():
             if self._is_secret(name, value) and (name in staging or name in self.shared):
                 self._secrets[value] = staging.get(name, value)
-            elif self._is_secret(name, value) and _is_own(name) and not self._is_spelt(value):
+            elif self._is_secret(name, value) and self._is_own(name) and not self._is_spelt(value):
                 self._secrets[value] = self._secrets.get(value) or self._like(name, value)
-            elif self._is_secret(name, value) and not _is_own(name):
+            elif self._is_secret(name, value) and not self._is_own(name):
                 self._secrets.setdefault(value, "")
 
     def derived(self, values: Mapping[str, str]) -> dict[str, str]:
@@ -89,9 +94,19 @@ class Deriver:
             self.origins[name] = Origin.COPIED if found[name] == value else origin
         return found
 
+    def _names(self, name: str) -> list[str]:
+        """Return the names that decide. A database's name or user is no secret under any name."""
+        uses = sorted(self.uses.get(name, ()))
+        return uses if uses and all(map(_ACCOUNT.fullmatch, uses)) else [name, *uses]
+
     def _is_secret(self, name: str, value: str) -> bool:
-        is_named = _SECRET.search(name.upper()) or secret_marks.names_secret(name)
-        return bool(is_named) and not _PLAIN.fullmatch(value)
+        is_named = any(_names_secret(one, value) for one in self._names(name))
+        return is_named and not _PLAIN.fullmatch(value)
+
+    def _is_own(self, name: str) -> bool:
+        """Return whether the stack chooses a secret itself, under any of its names."""
+        names = map(str.upper, self._names(name))
+        return any(_OWN.search(one) and not ISSUED.search(one) for one in names)
 
     def _is_spelt(self, password: str) -> bool:
         """Return whether a Compose file has the password too, where it cannot change."""
@@ -105,11 +120,13 @@ class Deriver:
         if key == "COMPOSE_PROJECT_NAME":
             return self.stack
         if self._is_secret(name, value):
-            return self._secrets.get(value, value) if _is_own(name) else ""
+            return self._secrets.get(value, value) if self._is_own(name) else ""
         for host in self.hosts:
             value = re.sub(rf"(?i)(?<![\w.-]){re.escape(host)}(?![\w.-])", self.domain, value)
         own = {*_LOCAL, *self.services, self.domain}
-        marks = secret_marks.of_value(name, value, code=self.code)
+        marks = secret_marks.Marks()
+        for one in self._names(name):
+            marks.add(secret_marks.of_value(one, value, code=self.code))
         if secret_marks.outside(marks.addresses, own):
             return ""
         is_setting = _CLIENTS.search(key) or _IMAGE.search(key) or _PLAIN.fullmatch(value)
@@ -132,6 +149,9 @@ class Deriver:
         stream = hashlib.shake_256(f"{self.key} {self.stack} {name}".encode())
         if value.startswith("base64:"):  # Laravel's APP_KEY
             return f"base64:{base64.b64encode(stream.digest(32)).decode()}"
+        if any(_FERNET.search(f"{one.upper()}={value}") for one in self._names(name)):
+            # Hex digits give letters and digits only, so each alphabet of Base64 reads the key.
+            return base64.b64encode(stream.hexdigest(16).encode()).decode()
         length = max(len(value), 32)
         return stream.hexdigest(length)[:length]
 
@@ -143,5 +163,6 @@ class Deriver:
         return url[0].replace(f":{old}@", f":{new}@")
 
 
-def _is_own(name: str) -> bool:
-    return bool(_OWN.search(name.upper()) and not ISSUED.search(name.upper()))
+def _names_secret(name: str, value: str) -> bool:
+    has_word = _SECRET.search(name.upper()) and not is_about_secret(name, value)
+    return bool(has_word) or secret_marks.names_secret(name)

@@ -10,8 +10,10 @@ from enum import Enum
 from functools import cached_property
 
 from ...module_utils.model.passwords import PLACEHOLDER
-from ...module_utils.stackfile import routes
+from ...module_utils.model.secret_names import is_password
+from ...module_utils.stackfile import exposure, routes
 from ...module_utils.stackfile.dotenv import read_dotenv
+from ...module_utils.stackfile.job_entries import JobCommand
 from ...module_utils.stackfile.postgres_proxy import MEMBERS_NETWORK, PROXY
 from ...module_utils.stackfile.schema import as_list, as_mapping, networks_of, pairs, source_of
 from ..env import secret_marks
@@ -49,7 +51,8 @@ class Value:
 class Rendered:
     """A stack as it would run. `hosts` are those of its routes.
 
-    `supplied` are the secrets that a release stores under the stack's own name.
+    `supplied` are the secrets that a release stores under the stack's own name, and `commands`
+    the jobs of its definition.
     """
 
     name: str
@@ -57,6 +60,7 @@ class Rendered:
     stored: Stored
     hosts: Collection[str] = ()
     supplied: Collection[str] = ()
+    commands: Mapping[str, JobCommand] = field(default_factory=dict)
 
     @cached_property
     def services(self) -> dict[str, Mapping[str, object]]:
@@ -86,6 +90,21 @@ class Rendered:
     def full_names(self) -> set[str]:
         return {f"{self.name}_{name}".lower() for name in self.services}
 
+    @property
+    def fixed_passwords(self) -> set[str]:
+        """The passwords that a stack file spells out for the stack's own databases.
+
+        Each instance has its own such databases, and whoever has the files knows the passwords.
+        """
+        return {
+            str(value)
+            for document in self.plain.project.documents.values()
+            for service, body in as_mapping(document.get("services")).items()
+            if exposure.is_database(str(self.services.get(service, {}).get("image") or ""))
+            for name, value in pairs(as_mapping(body).get("environment")).items()
+            if is_password(name) and "$" not in str(value)
+        }
+
     def external(self, section: str) -> dict[str, str]:
         """Return the used networks, secrets or configs whose names get no prefix, by their keys."""
         defined = as_mapping(self.plain.read.document.get(section))
@@ -100,6 +119,9 @@ class Rendered:
         return {key: name for key in used if (name := routes.full_name(key, defined.get(key)))}
 
     def _settings(self) -> Iterator[Value]:
+        for job, command in self.commands.items():
+            line = " ".join(command.words)
+            yield Value(f"{job}.command", line, secret_marks.of_value("", line, code=self._code))
         for service, body in self.services.items():
             arguments = as_mapping(self.plain.read.builds.get(service)).get("args")
             for name, value in [*pairs(body.get("environment")).items(), *pairs(arguments).items()]:
@@ -151,6 +173,7 @@ def compare(staging: Rendered, production: Rendered) -> dict[Kind, list[str]]:
     theirs = Marks(addresses={*map(str.lower, production.hosts), *production.full_names})
     for value in production.values:
         theirs.add(value.marks)
+    theirs.secrets -= production.fixed_passwords
     long = [secret for secret in theirs.secrets if len(secret) >= SHORTEST_INSIDE]
     addresses = secret_marks.outside(theirs.addresses, staging.own_names)
     found: dict[Kind, list[str]] = {kind: [] for kind in Kind}

@@ -14,13 +14,14 @@ from ...module_utils.model import bundled
 from ...module_utils.model.findings import Finding, error
 from ...module_utils.preflight.stacks import LIST, Listed
 from ...module_utils.stackfile.definition import VARIABLE, inventory_variable
+from ...module_utils.stackfile.definition_data import Definition
 from ...module_utils.stackfile.schema import as_mapping
 from ..env.instance_files import shared_names
 from ..release.resolved_stack import ResolvedStack
 from ..release.stack_inputs import as_data
-from ..release.stack_reader import of_inventory, read_stack, route_hosts, stored_files
+from ..release.stack_reader import of_inventory, read_stack, route_hosts, stored_files, with_env
 from ..stackfile import env_text
-from ..stackfile.selection import content_of, listed_stacks
+from ..stackfile.selection import content_of, defined, listed_stacks
 from .comparison import Kind, Rendered, compare
 
 RULE = "staging-equal"
@@ -81,9 +82,10 @@ def _check(
     for kind, every in found.items():
         if names := [one for one in every if one not in shared]:
             text = f"it has {kind.value} in common with {origin}: {', '.join(names)}"
+            listed = ", ".join([*entry.shared, *names])
             remedy = (
-                f"{REMEDIES[kind].format(name)} If that is intended, list the name under `shared` "
-                f"in the entry of {name} in `{LIST}`."
+                f"{REMEDIES[kind].format(name)} If that is intended, write "
+                f"`shared: [{listed}]` in the entry of {name} in `{LIST}`."
             )
             yield error(where, text, remedy, RULE)
 
@@ -97,7 +99,14 @@ def _rendered(loader: DataLoader, templar: Templar, stack: ResolvedStack, name: 
     plain = read_stack(loader, own, located, stack.tag_from.get("value"))
     hosts = route_hosts(loader, own, located)
     supplied = [*stack.secrets, *stack.derived_secrets]
-    return Rendered(name, plain, stored_files(own, located), hosts, supplied)
+    keys = ["before", "schedule"]
+    jobs = Definition.of(defined(loader, with_env(own, located, content)[0], stack.file, keys))
+    commands = {
+        job: command
+        for job, command in jobs.commands.items()
+        if command.before or str(jobs.schedule[job].get("previews")).lower() == "true"
+    }
+    return Rendered(name, plain, stored_files(own, located), hosts, supplied, commands)
 
 
 def _names(stack: Rendered) -> set[str]:
