@@ -15,9 +15,12 @@ RULE = "route-debugger"
 # The variables of Flask, Django's templates for projects, Laravel and Symfony.
 _VARIABLES = ("FLASK_DEBUG", "DJANGO_DEBUG", "APP_DEBUG")
 _OFF = {"1": "0", "true": "false", "on": "off", "yes": "no"}
+# These debuggers listen on loopback, unless they get another address than that or a port alone.
+_OUTWARD = r"[\"']?+(?!(?:(?:127(?:\.\d+){3}|localhost|\[::1\])(?::\d+)?|\d+)(?![\w.:$-]))"
 _OPTION = re.compile(
-    r"(?<![\w-])(?:--debug(?:ger)?|--inspect(?:-brk|-wait)?|debugpy(?= --listen)|runserver_plus"
-    rf"|(?:{'|'.join(_VARIABLES)})=(?i:1|true))(?![\w-]|[= ](?i:false|0)(?![\w.]))"
+    r"(?<![\w-])(?:--debug(?:ger)?|runserver_plus"
+    rf"|--inspect(?:-brk|-wait|-port)?(?=={_OUTWARD})|debugpy(?= --listen[ =]{_OUTWARD})"
+    rf"|(?:{'|'.join(_VARIABLES)})=(?i:1|true))(?![\w-]|[= ](?i:false|0)(?![\w.:]))"
 )
 
 

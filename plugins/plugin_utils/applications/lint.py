@@ -64,7 +64,7 @@ def check(
         application = ServerApplication(paths, definition, values, planned)
     except ValueError:
         return []  # only Docker's client can read the files
-    found = list(wipes.check(application))
+    found = list(wipes.check(application, definition.commands))
     databases = filter(is_database, application.services.values())
     if definition.is_compose or any(has_public_port(one, definition) for one in databases):
         found += secret_list.check(application, definition)

@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +27,7 @@ from .image import Image
 from .owner_jobs import is_owner_job
 
 _SECTIONS = ("services", "networks", "volumes", "configs")
+_NAME = re.compile(r"[ \t]*(?:export +)?([^\s=:#]+) *[=:]")
 
 
 @dataclass(frozen=True)
@@ -168,9 +170,7 @@ class Application:
 
     def pairs_in(self, path: Path, given: Mapping[str, str]) -> dict[str, str]:
         """Return the variables of an env file; none if it is invalid, which the lint reports."""
-        with suppress(ValueError):
-            return read_dotenv(self.text(path), given, {}, overrides=path == self.dotenv).values
-        return {}
+        return dict(_pairs(self.text(path), tuple(given.items()), path == self.dotenv))
 
     def _merged(self) -> dict[str, dict[str, Any]]:
         result: dict[str, dict[str, Any]] = {}
@@ -278,9 +278,23 @@ class Application:
 
     def line_in(self, file: Path, name: str) -> str:
         """Return FILE:LINE of a variable in an env file, or ""."""
-        text = io.StringIO(self.text(file), newline=None).read()
-        found = list(re.finditer(rf"(?m)^[ \t]*(?:export +)?{re.escape(name)} *[=:]", text))
-        return place_in(file, text, found[-1].start()) if found else ""
+        line = _lines(self.text(file)).get(name)
+        return f"{file}:{line}" if line else ""
+
+
+# The checks ask about each variable of each service, and all services may read one file.
+@lru_cache(maxsize=32)
+def _pairs(text: str, given: tuple[tuple[str, str], ...], overrides: bool) -> dict[str, str]:
+    with suppress(ValueError):
+        return read_dotenv(text, dict(given), {}, overrides=overrides).values
+    return {}
+
+
+@lru_cache(maxsize=32)
+def _lines(text: str) -> dict[str, int]:
+    """Return the last line of each variable in an env file."""
+    lines = enumerate(io.StringIO(text, newline=None), 1)
+    return {found[1]: number for number, line in lines if (found := _NAME.match(line))}
 
 
 def place_in(file: object, text: str, index: int) -> str:

@@ -32,7 +32,7 @@ def _pattern(application: Application, secret: str) -> re.Pattern[str]:
         text
         for one in services
         for name, text in one.environment.items()
-        if re.search(r"(?i)(?:USER|NAME|DB|DATABASE|HOST|ENV)$", name)
+        if text == secret and re.search(r"(?i)(?:USER|NAME|DB|DATABASE|HOST|ENV)$", name)
     }
     if len(secret) > 5 and secret not in names and not PLACEHOLDER.fullmatch(secret):
         return re.compile(rf"(?:(?<!\w)|(?<=-p)){word}")

@@ -53,11 +53,15 @@ def plan(
     The secrets that a database on this computer may depend on stay, if the stack `has_data`.
     """
     judgement, writer = judge(application, definition), _Writer(application, vault, before)
+    tried = set()  # all services may get one line of an env file
     for known in judgement.known:
         use = known.use
         is_of_data = has_data and use.value and _OF_DATA.search(use.name.upper())
         if use in writer.done or is_of_data or not is_replaceable(application, known):
             continue
+        if (secret := (use.name, use.label, use.value)) in tried:
+            continue
+        tried.add(secret)
         uses = _together(application, judgement, known)
         if uses and all(map(writer.can_write, uses)):
             new = random_value(use.name, "" if use.is_blank else use.value)

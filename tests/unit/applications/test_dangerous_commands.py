@@ -46,6 +46,14 @@ def test_a_project_from_init_has_only_that_error(tmp_path, case, rule):
         ("sh -c 'if a; then b; fi; rake db:drop'", "error"),
         ("sh -c 'if [ -n \"$$RESET\" ]; then rake db:drop; fi'", "warning"),
         ("sh -c 'rake db:migrate || rake db:reset'", "warning"),
+        ("psql -c 'DROP SCHEMA public CASCADE'", "error"),
+        ("psql -c 'drop database if exists shop'", "error"),
+        ("dropdb -h db shop", "error"),
+        ("dropdb -U test $$NAME", "error"),
+        ("sh -c 'dropdb --if-exists -h db shop_test && createdb -h db shop_test'", ""),
+        ("psql -c 'DROP DATABASE IF EXISTS test_shop;'", ""),
+        ("psql -c 'DROP SCHEMA imports CASCADE'", ""),
+        ("sh -c 'RAILS_ENV=test rake db:reset'", ""),
         ("php artisan migrate --force", ""),
         ("python manage.py flushexpiredtokens", ""),
         ("rake db:reset_counters", ""),
@@ -57,6 +65,20 @@ def test_a_project_from_init_has_only_that_error(tmp_path, case, rule):
 def test_a_wipe_in_a_job_without_a_route_is_found(tmp_path, command, expected):
     body = {"image": "shop", "command": command, "deploy": {"mode": "replicated-job"}}
     assert levels(tmp_path, "database-wipe", body) == expected
+
+
+@pytest.mark.parametrize("command", ["dropdb shop_test", "env RAILS_ENV=test rake db:reset"])
+def test_a_database_that_a_service_gets_is_not_one_for_tests(tmp_path, command):
+    values = {"DATABASE_URL": "postgres://db/shop_test"}
+    body = {"image": "shop", "command": command, "environment": values}
+    assert levels(tmp_path, "database-wipe", body) == "error"
+
+
+def test_a_wipe_in_an_entry_of_the_definition_is_found(tmp_path):
+    (tmp_path / "stack.yml").write_text(compose(web={"image": "shop"}))
+    entry = {"name": "migrate", "service": "web", "command": "artisan migrate:fresh"}
+    (found,) = lint.check([tmp_path / "stack.yml"], Definition.of({"before": [entry]}), {})
+    assert (found.where, found.rule) == ("definition.yml", "database-wipe")
 
 
 IMAGE = "FROM a\nCOPY . .\n"
@@ -91,7 +113,12 @@ def test_a_wipe_counts_where_a_task_runs_it(tmp_path, keys, files, expected):
 DEBUGGERS = {
     "Flask's option": ({"command": "flask --debug run"}, {}, "error"),
     "Node's option": ({"command": "node --inspect=0.0.0.0:9229 a.js"}, {}, "error"),
-    "NODE_OPTIONS": ({"environment": {"NODE_OPTIONS": "--inspect"}}, {}, "error"),
+    "NODE_OPTIONS": ({"environment": {"NODE_OPTIONS": "--inspect=[::]"}}, {}, "error"),
+    "an inspector on loopback": ({"command": "node --inspect=127.0.0.1:9229 a.js"}, {}, ""),
+    "an inspector's default address": ({"command": "node --inspect a.js"}, {}, ""),
+    "an inspector's other address": ({"command": "node --inspect-port=0:9229 a.js"}, {}, "error"),
+    "debugpy": ({"command": "python -m debugpy --listen 0.0.0.0:5678 a.py"}, {}, "error"),
+    "debugpy on loopback": ({"command": "python -m debugpy --listen 5678 a.py"}, {}, ""),
     "Laravel": ({"environment": {"APP_DEBUG": True}}, {}, "error"),
     "the Dockerfile": ({}, {"Dockerfile": f"{IMAGE}ENV FLASK_DEBUG=1"}, "error"),
     "turned off": (
