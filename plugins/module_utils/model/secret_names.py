@@ -25,34 +25,12 @@ _SETTING = re.compile(
     r"PUBLI|SITE_?KEY|(?:AUTH|PRIVATE|SEED|BYPASS|PROXY_PASS|^PWD|(?:CACHE|ROUTING|SORT)_KEY)$"
 )
 _LAST = re.compile(rf"({SECRET_NAME.pattern.removeprefix('(?i)')})S?(?:_BASE|_?\d+)?$")
-_SECRET_PART = re.compile(
-    rf"(?:{SECRET_NAME.pattern.removeprefix('(?i)')}|DSN|WEBHOOK)(?<!COMPASS)(?<!BYPASS)"
-    r"(?:S|ID|CODE|PAIR|DATA|FILE|HASH|URL|B64|BASE(?:64)?)?\d*(?![A-Z])|^SECRET|^PASSW"
-)
-_PROPERTY = re.compile(
-    r"TTL|AGE|EXPIR\w+|IN|LIFE\w*|TIME\w*|DURATION|INTERVAL|ROTATION|LENGTH|SIZE|ROUNDS|COST"
-    r"|ALG\w*|HASHERS?|CIPHER|DRIVER|BACKEND|PROVIDER|STORAGE|STRATEGY|POLICY|METHOD|MODE|TYPE"
-    r"|FORMAT|PREFIX|SUFFIX|NAME|NAMESPACE|HEADER|COOKIE|FIELD|ISSUER|AUDIENCE|SCOPES?|REALM|DIR"
-)
-_AMOUNT = re.compile(r"\d{1,5} ?(?:ms|[smhdwy]|(?:sec|second|min|minute|hour|day|week)s?)")
 
 
 def last_word(name: str) -> str:
     """Return the word of SECRET_NAME with which a secret's name ends, or "" for another name."""
     found = _LAST.search(name.upper())
     return found[1] if found and not _SETTING.search(name.upper()) else ""
-
-
-def is_about_secret(name: str, value: str) -> bool:
-    """Return whether a variable is a setting, although its name has a word of SECRET_NAME.
-
-    KEYCLOAK_REALM has that word by chance, and TOKEN_TTL says how to treat a secret.
-    """
-    *first, last = name.upper().split("_")
-    if _SECRET_PART.search(last):
-        return False
-    is_setting = _PROPERTY.fullmatch(last) or _AMOUNT.fullmatch(value)
-    return bool(is_setting) or not any(map(_SECRET_PART.search, first))
 
 
 def is_password(name: str) -> bool:

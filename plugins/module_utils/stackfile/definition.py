@@ -74,7 +74,7 @@ PATTERN = Key("text", like="a regular expression", fits=_is_pattern)
 
 # A job that is a command in another service has these keys.
 IN_SERVICE = {
-    "service": Key("text", "the service whose image, values and mounts the command gets"),
+    "service": Key("text", "the service that the job copies"),
     "command": Key(
         "list",
         "the command; a text with a shell's syntax runs in `sh`",

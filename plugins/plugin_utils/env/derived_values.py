@@ -15,11 +15,21 @@ from dataclasses import dataclass, field
 from enum import Enum
 from functools import partial
 
-from ...module_utils.model.secret_names import ISSUED, is_about_secret
+from ...module_utils.model.secret_names import ISSUED, SECRET_NAME
 from . import secret_marks
 from .project_code import NO_CODE, ProjectCode
 
 _SECRET = re.compile(r"PASS|PWD|SECRET|KEY|TOKEN|SALT|PEPPER|DSN|WEBHOOK|CREDENTIAL|PRIVATE|AUTH$")
+_SECRET_PART = re.compile(
+    rf"(?:{SECRET_NAME.pattern.removeprefix('(?i)')}|DSN|WEBHOOK)(?<!COMPASS)(?<!BYPASS)"
+    r"(?:S|ID|CODE|PAIR|DATA|FILE|HASH|URL|B64|BASE(?:64)?)?\d*(?![A-Z])|^SECRET|^PASSW"
+)
+_PROPERTY = re.compile(
+    r"TTL|AGE|EXPIR\w+|IN|LIFE\w*|TIME\w*|DURATION|INTERVAL|ROTATION|LENGTH|SIZE|ROUNDS|COST"
+    r"|ALG\w*|HASHERS?|CIPHER|DRIVER|BACKEND|PROVIDER|STORAGE|STRATEGY|POLICY|METHOD|MODE|TYPE"
+    r"|FORMAT|PREFIX|SUFFIX|NAME|NAMESPACE|HEADER|COOKIE|FIELD|ISSUER|AUDIENCE|SCOPES?|REALM|DIR"
+)
+_AMOUNT = re.compile(r"\d{1,5} ?(?:ms|[smhdwy]|(?:sec|second|min|minute|hour|day|week)s?)")
 # The application chooses these secrets itself, unless their names also match ISSUED.
 _OWN = re.compile(
     r"(?:PASS(?:WORD|WD)?|PWD|SALT|PEPPER"
@@ -163,6 +173,18 @@ class Deriver:
         return url[0].replace(f":{old}@", f":{new}@")
 
 
+def _is_about_secret(name: str, value: str) -> bool:
+    """Return whether a variable is a setting, although its name has a word of SECRET_NAME.
+
+    KEYCLOAK_REALM has that word by chance, and TOKEN_TTL says how to treat a secret.
+    """
+    *first, last = name.upper().split("_")
+    if _SECRET_PART.search(last):
+        return False
+    is_setting = _PROPERTY.fullmatch(last) or _AMOUNT.fullmatch(value)
+    return bool(is_setting) or not any(map(_SECRET_PART.search, first))
+
+
 def _names_secret(name: str, value: str) -> bool:
-    has_word = _SECRET.search(name.upper()) and not is_about_secret(name, value)
+    has_word = _SECRET.search(name.upper()) and not _is_about_secret(name, value)
     return bool(has_word) or secret_marks.names_secret(name)

@@ -49,7 +49,7 @@ def _own_text() -> str:
 
 
 def _has(text: str, words: str) -> bool:
-    """Return whether a text has these words whole: "snapshotter" does not have "otter"."""
+    """Return whether a text has these words, and not just as a part of longer ones."""
     literal = re.escape(words)
     # A pattern that begins with a literal is searched much faster.
     return words in text and bool(re.search(rf"{literal}(?<![^\W_]{literal})(?![^\W_])", text))
