@@ -52,7 +52,16 @@ from ..release import (
 from ..release.comparison import Comparison
 from ..release.services import with_ended_workers
 from ..rollout import spread, timing, verdict
-from ..stackfile import compose, dialect, gate, mounts, private_ports, relay, start_order
+from ..stackfile import (
+    compose,
+    dialect,
+    gate,
+    job_sources,
+    mounts,
+    private_ports,
+    relay,
+    start_order,
+)
 from ..stackfile.gate import Consent, Gate, Privacy
 from ..stackfile.schedule import is_cronjob
 from ..volumes import image_volumes
@@ -277,6 +286,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         given = _with_image_volumes(view, given, recorded, tools)
         given = start_checks.added(view.engine, given, recorded, view.running)
         given = update_defaults.with_rollback(given, names, recorded, view.running)
+    given = job_sources.followed(given)
     document, before = jobs.split(given, names)
     if document != written:
         head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))

@@ -19,7 +19,7 @@ from ..model.lint_rules import RULES, excused, is_guess, raised
 from ..model.placement import read_constraints
 from ..model.text import did_you_mean
 from ..release import volumes
-from ..stackfile import private_ports
+from ..stackfile import job_sources, private_ports
 from ..stackfile.compose import Compose, parse
 from ..stackfile.database_folders import holds_database
 from ..volumes import image_volumes
@@ -160,6 +160,8 @@ def lint(compose: Compose, stack: str, swarm: Swarm) -> list[Finding]:
     compose = _without_unknown_constraints(compose, swarm)
     findings = check_ports(compose, [], swarm.ssh_ports)
     for service in compose.services.values():
+        if job_sources.SOURCE in service.labels:
+            continue  # its source has the same findings, and only that can be edited
         findings += check_image(service, swarm)
         findings += check_ignored_options(service)
         findings += check_mesh(service)

@@ -2,7 +2,6 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Make the env files of a further instance from those of production."""
 
-import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 
@@ -13,7 +12,7 @@ from ..stackfile import env_files, env_text
 from ..stackfile.env_files import EnvFile, Stored
 from ..stackfile.env_text import Format
 from ..stackfile.plain_stacks import PlainStack
-from . import local_edits
+from . import local_edits, variable_uses
 from .derived_values import UNSET, Deriver, Origin
 from .project_code import ProjectCode
 
@@ -33,7 +32,8 @@ class Production:
         services = list(self.plain.read.document.get("services", ()))
         shared = shared_names(instance.shared, self.plain, self.stored)
         code = ProjectCode.of(self.plain, self.stored)
-        return Deriver(instance.name, domain, hosts, services, compose, shared, code)
+        uses = variable_uses.uses_of(self.plain)
+        return Deriver(instance.name, domain, hosts, services, compose, shared, code, uses)
 
 
 def shared_names(listed: Collection[str], plain: PlainStack, stored: Stored) -> set[str]:
@@ -139,9 +139,7 @@ def _values(file: EnvFile, stored: Stored, known: Mapping[str, str]) -> dict[str
     """Return a file's variables. A secret's file is one variable, whose name marks it as secret."""
     text = _text(file, stored)
     if file.format is Format.SECRET:
-        name = re.sub(r"\W", "_", file.path.stem)
-        is_password = re.search(r"(?i)(?:pass\w*|secret|key|salt)$", name)
-        return {name if is_password else f"{name} (a secret)": text.strip()}
+        return {variable_uses.name_of_file(file.path): text.strip()}
     if file.format is Format.RAW:
         return read_env_file(text, known)
     return dotenv.read_dotenv(text, known, {}, overrides=False, bare=True).values
