@@ -173,9 +173,11 @@ class ActionModule(StackAction):
     def _record_options(self, outcome: ReleaseOutcome) -> dict[str, Any]:
         request, plan, bodies = self._request, self._plan, self._comparison.jobs
         jobs = {name: body["image"] for name, body in bodies.items()}
-        faults = unjudged.route_faults(decode(RouteResult, route) for route in outcome.routes)
+        routes = [decode(RouteResult, route) for route in outcome.routes]
+        faults, pages = unjudged.route_faults(routes), unjudged.pages(routes)
         return {
             **({"route_faults": faults} if faults else {}),
+            **({unjudged.PAGES: pages} if pages else {}),
             **({"debug_page": True} if outcome.hides_debug_page else {}),
             **release_source.record_options(request.config, self._comparison, self.variables),
             **({"job_images": jobs} if jobs else {}),

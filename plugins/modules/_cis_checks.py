@@ -29,8 +29,8 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.diagnostics import cis
-from ..module_utils.engine import host_parsers
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.sockets import parse_sockets
 from ..module_utils.hosts.system import lacks_apparmor_parser
 
 FILES = (
@@ -86,7 +86,7 @@ def docker_users() -> list[str]:
 def engine_ports() -> list[int]:
     """Return the Docker API's TCP ports on which any process listens, on any address."""
     tables = (read(f"/proc/net/tcp{suffix}") or "" for suffix in ("", "6"))
-    ports = {port for table in tables for port, _a, _i in host_parsers.parse_sockets(table, "tcp")}
+    ports = {port for table in tables for port, _a, _i in parse_sockets(table, "tcp")}
     command_line = read(f"/proc/{(read('/run/docker.pid') or '').strip()}/cmdline") or ""
     told = cis.plain_api_ports(command_line, cis.settings_of(read("/etc/docker/daemon.json")))
     return sorted(ports & {*cis.API_PORTS, *told})

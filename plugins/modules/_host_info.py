@@ -82,6 +82,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.backup import node_program
 from ..module_utils.engine import commands, envelope, host, host_parsers
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.sockets import parse_sockets
 from ..module_utils.engine.waiting import wait_until
 from ..module_utils.hosts import (
     auto_updates,
@@ -184,7 +185,7 @@ def listening(protocol: str, owners: dict[str, str]) -> list[dict[str, Any]]:
     found = [
         {"port": port, "address": address, "process": owners.get(inode)}
         for suffix in ("", "6")
-        for port, address, inode in host_parsers.parse_sockets(
+        for port, address, inode in parse_sockets(
             read(f"/proc/net/{protocol}{suffix}") or "", protocol
         )
     ]

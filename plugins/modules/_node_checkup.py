@@ -77,7 +77,7 @@ from ..module_utils.diagnostics.expiry import read_registry_certificates
 from ..module_utils.diagnostics.packets import Exchange
 from ..module_utils.engine import async_job, inside
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.engine.host_parsers import parse_sockets
+from ..module_utils.engine.sockets import parse_sockets
 from ..module_utils.hosts.node_certificate import parse_certificate
 from ..module_utils.hosts.system import read
 from ..module_utils.model.networks import parse_services, task_ids

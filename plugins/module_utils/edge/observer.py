@@ -12,7 +12,7 @@ from dataclasses import replace
 from ..engine.client import EngineError
 from ..model.route_targets import Route
 from ..rollout import route_marks
-from ..rollout.route_result import WORKING, DebugPage, RouteResult, State
+from ..rollout.route_result import WANTS_TLS, WORKING, DebugPage, RouteResult, State
 from ..rollout.route_verdict import STARTING
 from .page_client import PageClient
 from .route_requests import BROKEN, NoPathError, Response, Send, admitted
@@ -31,6 +31,16 @@ class Observer(PageClient):
     ) -> RouteResult:
         page = result.debug_page or route_marks.debug_page(response.status, response.body)
         return replace(super()._inspected(result, route, url, response), debug_page=page)
+
+    def _request(self, site: Site, route: Route) -> RouteResult:
+        """Also try TLS on a port that drops plain requests. No later request needs the edge."""
+        result = super()._request(site, route)
+        if result.state is State.UNREACHABLE and result.status == 502:
+            secure = replace(route, backend=f"https:{route.backend.partition(':')[2]}")
+            with suppress(NoPathError, EngineError, *BROKEN):
+                if secure != route and self._behind(secure, site.proxies[0][0])(route.url, {}):
+                    return replace(result, detail=WANTS_TLS)
+        return result
 
     def _through(
         self, site: Site, proxy: tuple[str, int], route: Route, result: RouteResult

@@ -345,10 +345,12 @@ def _followed(
             return replace(result, state=State.UNREACHABLE, status=0, detail=detail)
         if response.lacks_route:
             return replace(result, state=State.NO_ROUTE, status=response.status)
-        result = replace(result, state=_state(response, serving), status=response.status)
+        state = _state(response, serving)
+        is_expected = response.status in (route.expected, serving.expected)
+        result = replace(result, state=state, status=response.status, is_expected=is_expected)
         if response.is_unanswered:
             return replace(result, detail=f"clients get {response.status}")
-        if response.status in (route.expected, serving.expected):
+        if is_expected:
             return replace(result, state=State.OK)
         if response.wants_tls:
             return replace(result, detail=WANTS_TLS)

@@ -10,13 +10,13 @@ from dataclasses import replace
 from pathlib import Path
 
 from ..engine.client import Engine, EngineError
-from ..engine.host_parsers import parse_sockets
 from ..engine.inside import process_of
+from ..engine.sockets import parse_sockets
 from ..model.api import Api
 from ..model.route_targets import Route
 from ..rollout.route_page import variables_with
-from ..rollout.route_result import RouteResult, State
-from ..rollout.route_verdict import ON_LOOPBACK
+from ..rollout.route_result import WANTS_TLS, RouteResult, State
+from ..rollout.route_verdict import NO_HTTP, ON_LOOPBACK
 from ..rollout.snapshot import state_of
 
 
@@ -31,7 +31,11 @@ def explained(
     if result.state is not State.UNREACHABLE:
         return result
     running = [task for task in tasks if state_of(task) == "running"]
-    return replace(result, detail=listening_problem(engine, running, route.port) or result.detail)
+    sockets = sockets_of(engine, running) if route.port else None
+    if sockets is None or result.detail == WANTS_TLS:
+        return result
+    otherwise = NO_HTTP if result.status == 502 and not route.is_grpc else result.detail
+    return replace(result, detail=socket_problem(sockets, route.port) or otherwise)
 
 
 def listening_problem(engine: Engine, tasks: Sequence[Api], port: int) -> str:

@@ -283,7 +283,7 @@ class RouteWatch:
         else:
             if not streak.bad:
                 problem = route_verdict.observation(result) or route_verdict.problem(result)
-                progress.event(f"{result.url}: {problem} (trying again)")
+                progress.event(f"{result.url}: {problem or result.status} (trying again)")
             streak.add_bad(sent.at)
             seconds = route_verdict.tolerated_seconds(result, self._release.patience, has_checks)
             # Traefik may not have read the route's labels yet.

@@ -5,8 +5,6 @@
 from __future__ import annotations
 
 import json
-import socket
-import struct
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -77,22 +75,6 @@ def parse_routes(ip_json: str) -> list[dict[str, str]]:
     ]
 
 
-def parse_sockets(table: str, protocol: str) -> list[tuple[int, str, str]]:
-    """Return (port, address, inode) of each listening socket in /proc/net/{tcp,udp}{,6}.
-
-    `protocol` is tcp (state LISTEN) or udp (unconnected).
-    """
-    wanted = "0A" if protocol == "tcp" else "07"
-    found: list[tuple[int, str, str]] = []
-    for line in table.splitlines()[1:]:
-        fields = line.split()
-        if len(fields) < 10 or fields[3] != wanted:
-            continue
-        address, _colon, port = fields[1].partition(":")
-        found.append((int(port, 16), _address(address), fields[9]))
-    return found
-
-
 def parse_ssh_connection(environ: str) -> dict[str, Any] | None:
     """Return SSH_CONNECTION of a process's environment as {client, address, port}, or None.
 
@@ -120,13 +102,6 @@ def ssh_ports(
         and not str(entry["address"]).startswith(("127.", "::1"))
     }
     return sorted(found | ({int(connection["port"])} if connection else set()))
-
-
-def _address(text: str) -> str:
-    # The kernel prints each 32-bit word in the machine's own byte order.
-    words = [int(text[i : i + 8], 16) for i in range(0, len(text), 8)]
-    packed = struct.pack(f"={len(words)}I", *words)
-    return socket.inet_ntop(socket.AF_INET if len(words) == 1 else socket.AF_INET6, packed)
 
 
 def network_mounts(mounts: str) -> list[str]:

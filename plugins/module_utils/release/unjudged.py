@@ -18,6 +18,7 @@ from ..rollout.route_result import RouteResult, State
 from ..rollout.snapshot import Snapshot, changed_at, has_failed
 from ..stackfile import relay
 
+PAGES = "pages"  # a record's key for the URLs that served a page
 # These states say nothing about the release.
 UNKNOWN = (State.UNCHECKED, State.EDGE_DOWN)
 
@@ -36,14 +37,19 @@ def route_faults(results: Iterable[RouteResult]) -> dict[str, str]:
     return {result.url: result.state.value for result in faulty}
 
 
+def pages(results: Iterable[RouteResult]) -> list[str]:
+    return sorted({result.url for result in results if result.is_page})
+
+
 def responses(good: Record) -> list[RouteResult]:
     """Return how a good release's routes responded. A route without a recorded fault has worked."""
     stack, faults = good["stack"], good.get(ROUTE_FAULTS, {})
     bodies = (good.get("compose") or {}).get("services") or {}
     return [
-        RouteResult(stack, name, route.url, State(faults.get(route.url, State.OK)))
+        RouteResult(stack, name, route.url, State(faults.get(route.url, State.OK)), status)
         for name, body in bodies.items()
         for route in routes_of(stack, name, relay.labels_of(body))
+        for status in [200 if route.url in good.get(PAGES, ()) else 0]
     ]
 
 

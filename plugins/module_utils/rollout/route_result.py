@@ -28,7 +28,7 @@ BROKEN = (State.SERVER_ERROR, State.REDIRECT_LOOP)
 # In these states the service has responded, and not with 5xx.
 WORKING = (State.OK, *REFUSING)
 NOT_REACHED = (State.UNREACHABLE, State.NO_ROUTE)
-WANTS_TLS = "it expects TLS on the route's port"  # the detail of such a 400
+WANTS_TLS = "it expects TLS on the route's port"  # the detail of such a 400 or 502
 
 
 class Certificate(str, Enum):
@@ -69,6 +69,7 @@ class RouteResult:
     status: int = 0  # 0 without a response
     detail: str = ""
     guarded: bool = False  # the edge turned the request away, and a second one passed it by
+    is_expected: bool = False  # the route has this status under `expect`
     certificate: Certificate = Certificate.UNSEEN
     certificate_error: str = ""
     wrong_origin: str = ""  # an address in the response that clients cannot use
@@ -86,3 +87,14 @@ class RouteResult:
     blank: str = ""  # what a browser gets in place of a page, such as "an empty page"
     effect: Effect = Effect.NONE
     message: str = ""
+
+    @property
+    def is_page(self) -> bool:
+        """Whether clients get content, or a redirect to another site."""
+        return self.state is State.OK and 200 <= self.status < 400
+
+    @property
+    def lacks_page(self) -> bool:
+        """Whether it is an error such as 404. A login or a rate limit may hide a page."""
+        is_error = self.status >= 400 and self.status not in (401, 403, 407, 429)
+        return self.state is State.OK and is_error and not self.is_expected

@@ -24,6 +24,7 @@ from .route_result import (
 
 OPT_OUT = "To release without this request, give the route `check: false` in definition.yml."
 EXPECT = "If that response is right, give the route `expect: {status}` in definition.yml."
+LOST_PAGE = "The image may lack the site's files, or the application may have lost this path."
 ON_LOOPBACK = "it listens only on "  # begins the detail of an unreachable route
 # A server that is still starting, or a proxy in front of one, responds with these.
 STARTING = (502, 503, 504)
@@ -37,7 +38,13 @@ UNREADY = (
 )
 PLAIN_HTTP = (
     "TLS ends at the edge, which sends plain HTTP. Turn TLS off on that port, such as `ssl` in "
-    "nginx's `listen`, or give the route a port without TLS."
+    "nginx's `listen`, or give the route a port without TLS. If the service has none, publish its "
+    "port with `public_ports` in place of the route."
+)
+NO_HTTP = "it listens on the route's port, but sends no HTTP response"
+OTHER_PROTOCOL = (
+    "For gRPC, give the route `grpc: true`. FastCGI and uwsgi need a web server in front. If the "
+    f"port does speak HTTP, run: {LOGS}"
 )
 REMEDIES = {
     State.BAD_REQUEST: (
@@ -131,6 +138,8 @@ def remedy(result: RouteResult) -> str:
         return f"TLS ends at the edge. Let it trust the header X-Forwarded-Proto, with {setting}."
     if result.detail == WANTS_TLS:
         return PLAIN_HTTP
+    if result.detail == NO_HTTP:
+        return OTHER_PROTOCOL.format(stack=result.stack, service=result.service)
     if result.state is State.BAD_REQUEST and result.host_remedy:
         return result.host_remedy
     if result.state is State.SERVER_ERROR and result.status in STARTING:
@@ -148,6 +157,8 @@ def certificate_problem(result: RouteResult) -> str:
 
 def worked_before(result: RouteResult, before: Iterable[RouteResult]) -> bool:
     """Return whether the previous release responded better, also under another host name."""
+    if result.lacks_page:  # an application may have a page only under some of its names
+        return any(one.url == result.url and one.is_page for one in before)
     better = (State.OK,) if result.state in REFUSING else WORKING
     path = urlsplit(result.url).path
     similar = [
@@ -182,8 +193,11 @@ def judged(
     text, remedies = problem(result), [remedy(result)]
     if is_ordinary(result) and not worked:
         text, remedies = "", []
+    if result.lacks_page and worked:
+        text, remedies = f"the service {result.service} responds with {result.status}", [LOST_PAGE]
     effect = Effect.WARNING if text else Effect.NONE
-    is_broken = result.state is State.SERVER_ERROR or (result.state in REFUSING and not is_return)
+    refuses = result.state in REFUSING or result.lacks_page
+    is_broken = result.state is State.SERVER_ERROR or (refuses and not is_return)
     if result.state in NOT_REACHED:
         effect = Effect.FAILS_RELEASE if worked or changed else Effect.FAILS_RUN
     elif is_broken and worked:
@@ -197,7 +211,7 @@ def judged(
         text = "; ".join(filter(None, [text, certificate_problem(result)]))
         remedies.append(RENEW)
     is_certain = result.state is State.EDGE_DOWN or result.detail.startswith(ON_LOOPBACK)
-    if result.state in REFUSING and effect is Effect.FAILS_RELEASE:
+    if refuses and effect is Effect.FAILS_RELEASE:
         remedies.append(EXPECT.format(status=result.status))
     elif effect in (Effect.FAILS_RELEASE, Effect.FAILS_RUN) and not is_certain:
         remedies.append(OPT_OUT)

@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, host_parsers
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.sockets import parse_sockets
 from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import (
     dockerd,
     node_certificate,
@@ -170,7 +171,7 @@ SOCKET_CASES = {
 def test_only_listening_sockets_are_parsed_from_proc_net(
     line: str, protocol: str, expected: list[tuple[int, str, str]]
 ) -> None:
-    assert host_parsers.parse_sockets(HEADER + line, protocol) == expected
+    assert parse_sockets(HEADER + line, protocol) == expected
 
 
 def test_the_node_identity_is_read_from_the_certificate_subject() -> None:
