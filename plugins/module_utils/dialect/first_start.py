@@ -12,6 +12,7 @@ import re
 from collections.abc import Collection, Iterator
 
 from ..model.api import Api
+from ..model.postgres_images import is_postgres
 from ..model.references import image_name
 from ..stackfile import compose
 from ..stackfile.start_order import Dependency, Order
@@ -19,8 +20,8 @@ from .service import names_host
 
 _DATABASE = re.compile(
     r"cassandra|clickhouse(?:-server)?|couchdb|elasticsearch|influxdb|keydb|mariadb|meilisearch"
-    r"|memcached|mongo(?:db)?|mysql(?:-server)?|opensearch|percona|pgvector|postgis|postgres(?:ql)?"
-    r"|rabbitmq|redis(?:-stack-server)?|timescaledb|valkey"
+    r"|memcached|mongo(?:db)?|mysql(?:-server)?|opensearch|percona"
+    r"|rabbitmq|redis(?:-stack-server)?|valkey"
 )
 _DATA = re.compile(r"/data/db|/var/(?:lib/(?:mysql|postgresql)|opt/mssql)(?:/.*)?")
 # These proxies exit at their start if an upstream's name does not resolve.
@@ -52,7 +53,8 @@ def _plain(order: Order, servers: Collection[str]) -> Iterator[Dependency]:
 
 def _is_database(service: compose.Service) -> bool:
     has_data = any(_DATA.fullmatch(volume.target) for volume in service.volumes)
-    return has_data or bool(_DATABASE.fullmatch(image_name(service.image)))
+    is_known = _DATABASE.fullmatch(image_name(service.image)) or is_postgres(service.image)
+    return has_data or bool(is_known)
 
 
 def _is_proxy(service: compose.Service) -> bool:

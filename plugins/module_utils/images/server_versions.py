@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import Enum
 
+from ..model.postgres_images import postgres_in, tagged_version
 from ..model.references import image_name, parse_reference
 
 
@@ -23,20 +24,19 @@ class Server(str, Enum):
 class Signs:
     """How an image shows a server's version. `oldest` rules out tags that count something else."""
 
-    variables: tuple[str, ...]
-    images: str
     oldest: int
+    variables: tuple[str, ...] = ()
+    images: str = "(?!)"
 
 
 SIGNS = {
-    Server.POSTGRES: Signs(("PG_MAJOR", "PG_VERSION"), "postgres(?:ql)?|postgis", 9),
-    Server.MARIADB: Signs(("MARIADB_VERSION", "MARIADB_MAJOR"), "mariadb", 5),
-    Server.MYSQL: Signs(("MYSQL_VERSION", "MYSQL_MAJOR"), "mysql(?:-server)?", 5),
-    Server.MONGO: Signs(("MONGO_VERSION", "MONGO_MAJOR"), "mongo(?:db)?", 3),
+    Server.POSTGRES: Signs(9),  # model/postgres_images.py knows its images
+    Server.MARIADB: Signs(5, ("MARIADB_VERSION", "MARIADB_MAJOR"), "mariadb"),
+    Server.MYSQL: Signs(5, ("MYSQL_VERSION", "MYSQL_MAJOR"), "mysql(?:-server)?"),
+    Server.MONGO: Signs(3, ("MONGO_VERSION", "MONGO_MAJOR"), "mongo(?:db)?"),
 }
 # Debian's package versions begin with an epoch, as in 1:11.4.2+maria.
 _NUMBERS = re.compile(r"(?:\d:)?(\d{1,2})(?:\.(\d+))?(?=$|[-.+~_]|beta|rc)")
-_EXTENSION_TAG = re.compile(r"(?:^|-)pg(\d\d)\b")
 
 
 @dataclass(frozen=True)
@@ -70,6 +70,8 @@ class Version:
 
 def version_of(image: str, environment: Mapping[str, str]) -> Version | None:
     """Return the server in an image, by the image's environment or else by its tag."""
+    if postgres := postgres_in(image, environment):
+        return Version.parse(Server.POSTGRES, postgres.version)
     for server, signs in SIGNS.items():
         for variable in signs.variables:
             if version := Version.parse(server, environment.get(variable, "")):
@@ -78,5 +80,4 @@ def version_of(image: str, environment: Mapping[str, str]) -> Version | None:
     for server, signs in SIGNS.items():
         if re.fullmatch(signs.images, image_name(image)):
             return Version.parse(server, tag)
-    extension = _EXTENSION_TAG.search(tag)
-    return Version.parse(Server.POSTGRES, extension[1]) if extension else None
+    return Version.parse(Server.POSTGRES, tagged_version(tag))

@@ -52,7 +52,8 @@ def image_facts(engine: Engine, image: str, platforms: frozenset[str] | None) ->
             raise
         return Image(platforms)
     config = found.get("Config") or {}
-    return Image(platforms, bool(config.get("Healthcheck")), tuple(config.get("Volumes") or ()))
+    volumes = tuple(config.get("Volumes") or ())
+    return Image(platforms, bool(config.get("Healthcheck")), volumes, _environment(config))
 
 
 def image_environment(engine: Engine, image: str) -> dict[str, str]:
@@ -60,7 +61,11 @@ def image_environment(engine: Engine, image: str) -> dict[str, str]:
     inspected = (
         engine.find(f"/images/{image}/json") if references.REFERENCE.fullmatch(image) else {}
     )
-    entries = ((inspected or {}).get("Config") or {}).get("Env") or ()
+    return _environment((inspected or {}).get("Config") or {})
+
+
+def _environment(config: dict[str, Any]) -> dict[str, str]:
+    entries = config.get("Env") or ()
     return {name: value for name, _equals, value in (entry.partition("=") for entry in entries)}
 
 

@@ -11,6 +11,7 @@ from ..dialect.images import usual_folders
 from ..images.data_images import has_moved
 from ..model.api import Api
 from ..model.findings import Finding
+from ..model.postgres_images import POSTGRES, POSTGRES_17, is_postgres, postgres_in
 from ..model.references import image_name, parse_reference
 from ..records.history import short_image
 from ..stackfile.compose import Compose, Service
@@ -19,13 +20,17 @@ from ..stackfile.mounts import normal
 from .facts import Image, Swarm, service_finding
 
 # Servers whose data belongs to one version, beside those that holds_database knows.
-SERVERS = re.compile(
+_SERVERS = re.compile(
     "cassandra|clickhouse(?:-server)?|couchdb|elasticsearch|influxdb|mariadb|meilisearch|mongo"
-    "|mysql|neo4j|opensearch|pgvector|postgis|postgres|rabbitmq|timescaledb(?:-ha)?"
+    "|mysql|neo4j|opensearch|rabbitmq"
 )
 # The numbers in these parts of a tag are not the server's version.
 _SYSTEM = re.compile(r"(?:alpine|ubi|oraclelinux|ubuntu|debian)-?[\d.]+|(?:amd|arm)64\w*")
-POSTGRES, POSTGRES_17 = "/var/lib/postgresql", "/var/lib/postgresql/data"
+_OWN_PGDATA = re.compile(rf"{POSTGRES}/\d+/docker")
+
+
+def is_database_server(image: str) -> bool:
+    return bool(_SERVERS.fullmatch(image_name(image))) or is_postgres(image)
 
 
 def has_version(tag: str) -> bool:
@@ -39,7 +44,7 @@ def check_versions(document: Compose, upstream: Mapping[str, str]) -> Iterator[F
         if not reference.name or reference.digest or has_version(reference.tag):
             continue
         mounted = [volume for volume in service.volumes if volume.kind == "volume"]
-        is_server = mounted and SERVERS.fullmatch(image_name(service.image))
+        is_server = mounted and is_database_server(service.image)
         if is_server or any(holds_database(service, volume) for volume in service.volumes):
             text = (
                 f"its image {reference} names no version, so a pull can bring a new major version, "
@@ -63,12 +68,15 @@ def check_updates(document: Compose, running: Mapping[str, Api]) -> Iterator[Fin
 
 
 def check_postgres_mount(service: Service, swarm: Swarm) -> Iterator[Finding]:
-    """Reject the mount of PostgreSQL 17 for the official image of 18, which refuses to start."""
+    """Reject the mount of PostgreSQL 17 for an image of 18, which refuses to start."""
     mounted = any(normal(volume.target) == POSTGRES_17 for volume in service.volumes)
-    if not mounted or image_name(service.image) != "postgres" or "PGDATA" in service.environment:
+    facts = swarm.facts.get(service.image, Image())
+    postgres = postgres_in(service.image, facts.environment)
+    data = {**facts.environment, **service.environment}.get("PGDATA")
+    is_moved = data is not None and not _OWN_PGDATA.fullmatch(data)
+    if not (mounted and postgres and postgres.is_official) or is_moved:
         return
-    declared = swarm.facts.get(service.image, Image()).volumes
-    reference = parse_reference(service.image)
+    declared, reference = facts.volumes, parse_reference(service.image)
     # A digest may be from the time when its tag still meant an older version.
     is_open = (reference.digest and not has_version(reference.tag)) or reference.tag == "bullseye"
     folders = declared if declared is not None else () if is_open else usual_folders(service)

@@ -25,6 +25,7 @@ class Image:
     platforms: frozenset[str] | None = None
     checked: bool | None = None
     volumes: Sequence[str] | None = None
+    environment: Mapping[str, str] = field(default_factory=dict, repr=False)
 
 
 @dataclass(frozen=True)

@@ -17,7 +17,7 @@ from ..stackfile.database_folders import USES_DATA, is_database_folder
 from ..stackfile.relative_mounts import DATA
 from ..volumes.container_data import disposable_paths
 from ..volumes.image_volumes import is_job, unmounted
-from .database_images import SERVERS
+from .database_images import is_database_server
 from .facts import Image, Swarm, service_finding
 
 # The usual images of these database servers declare no VOLUME.
@@ -55,7 +55,7 @@ def check_database_volume(service: Service, swarm: Swarm) -> Iterator[Finding]:
     name, declared = image_name(service.image), swarm.facts.get(service.image, Image()).volumes
     is_server = bool(WITHOUT_VOLUME.fullmatch(name)) or "/mssql/" in service.image
     # Only the image itself tells whether another server's data gets a volume.
-    is_server |= declared is not None and bool(SERVERS.fullmatch(name))
+    is_server |= declared is not None and is_database_server(service.image)
     if declared or not is_server or is_job(service) or _CLIENT.search(service.command):
         return
     is_disposable = disposable_paths(service.labels) or disposable_paths(service.labels_inside)

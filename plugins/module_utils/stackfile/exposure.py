@@ -9,6 +9,7 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from enum import Enum
 
+from ..model.postgres_images import is_postgres
 from ..model.references import image_name
 from .compose import Port
 
@@ -17,10 +18,10 @@ CONSOLES = re.compile(
     r"|mail(?:hog|pit|dev|catcher)|smtp4dev|portainer(?:-ce)?|dozzle|cloudbeaver|kafka-ui"
 )
 DATABASES = re.compile(
-    r"postgres(?:ql)?|postgis|pgvector|pgbouncer|timescaledb|mysql(?:-server)?|mariadb|mongo(?:db)?"
+    r"pgbouncer|mysql(?:-server)?|mariadb|mongo(?:db)?"
     r"|redis(?:-stack(?:-server)?)?|valkey|memcached|rabbitmq|(?:elastic|open|meili)search|couchdb"
     r"|clickhouse-server|cassandra|neo4j|influxdb|qdrant|solr|typesense|prometheus"
-    r"|timescaledb-ha|percona(?:-server)?|cockroach|arangodb|scylla|surrealdb|azure-sql-edge"
+    r"|percona(?:-server)?|cockroach|arangodb|scylla|surrealdb|azure-sql-edge"
 )
 # These programs serve an application or its operators, and by default have no login or a known one.
 TOOLS = re.compile(
@@ -86,7 +87,7 @@ def is_console(name: str, image: str) -> bool:
 
 
 def is_database(image: str) -> bool:
-    return bool(DATABASES.fullmatch(image_name(image))) or "/mssql/" in image
+    return bool(DATABASES.fullmatch(image_name(image))) or is_postgres(image) or "/mssql/" in image
 
 
 def is_internal(name: str, image: str, port: Port) -> bool:

@@ -4,8 +4,9 @@
 
 import re
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
+from ...module_utils.model.postgres_images import is_postgres
 from ...module_utils.model.secret_names import is_password
 from ...module_utils.stackfile import exposure
 from ...module_utils.stackfile.definition_data import Definition
@@ -19,10 +20,10 @@ from .proxies import proxies_of
 from .secret_uses import Kind, Use, is_blank, variable_name
 
 # The official images create no database without these variables.
-NEEDED = {
-    "POSTGRES_PASSWORD": re.compile(r"postg.*|pgvector|timescaledb.*"),
-    "MYSQL_ROOT_PASSWORD": re.compile(r"mysql|mariadb|percona.*"),
-    "MARIADB_ROOT_PASSWORD": re.compile(r"mariadb"),
+NEEDED: dict[str, Callable[[str], object]] = {
+    "POSTGRES_PASSWORD": is_postgres,
+    "MYSQL_ROOT_PASSWORD": re.compile(r"mysql|mariadb|percona.*").fullmatch,
+    "MARIADB_ROOT_PASSWORD": re.compile(r"mariadb").fullmatch,
 }
 _INSTEAD = re.compile(
     r"(?:POSTGRES(?:QL)?|(?:MYSQL|MARIADB)_(?:RANDOM_)?ROOT)_PASSWORD(?:_FILE|_HASH)?"
@@ -32,8 +33,8 @@ _INSTEAD = re.compile(
 
 def stops_database(use: Use) -> bool:
     """Return whether a new database cannot start, because this variable is empty."""
-    images, values = NEEDED.get(use.name), use.service.environment.items()
-    if use.value or not (images and images.fullmatch(use.service.program)):
+    needs_it, values = NEEDED.get(use.name), use.service.environment.items()
+    if use.value or not (needs_it and needs_it(use.service.program)):
         return False
     return not any(text and _INSTEAD.fullmatch(name) for name, text in values)
 

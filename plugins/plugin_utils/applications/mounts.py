@@ -11,9 +11,8 @@ from functools import lru_cache
 from itertools import chain, islice
 from pathlib import Path
 
-from ...module_utils.lint.database_images import POSTGRES, POSTGRES_17
 from ...module_utils.model.findings import Finding, error
-from ...module_utils.model.references import parse_reference
+from ...module_utils.model.postgres_images import POSTGRES, POSTGRES_17, postgres_in
 from ...module_utils.stackfile.compose import Volume
 from ...module_utils.stackfile.mounts import is_within
 from ...module_utils.stackfile.objects import CONFIG_LIMIT
@@ -128,9 +127,11 @@ def of_sources(
 
 def for_new_postgres(service: Service) -> list[Volume]:
     """Return the mount with which PostgreSQL 18 or later does not start, if the tag is certain."""
-    major = re.match(r"\d+", parse_reference(str(service.body.get("image") or "")).tag)
-    is_stock = service.program == "postgres" and not service.context
-    if not (is_stock and major and int(major[0]) >= 18) or "PGDATA" in service.environment:
+    image = service.built.base if service.context else str(service.body.get("image") or "")
+    postgres, variables = postgres_in(image), {*service.environment, *service.built.variables}
+    # A private mirror gives the official image another path.
+    is_stock = postgres and (postgres.is_official or service.program == "postgres")
+    if not (postgres and is_stock and postgres.major >= 18) or "PGDATA" in variables:
         return []
     mounts = {posixpath.normpath(mount.target): mount for mount in service.mounts}
     old = mounts.get(POSTGRES_17)

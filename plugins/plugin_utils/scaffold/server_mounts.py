@@ -10,7 +10,7 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.lint.database_images import POSTGRES
+from ...module_utils.model.postgres_images import POSTGRES
 from ...module_utils.stackfile.compose import Volume
 from ...module_utils.stackfile.objects import CONFIG_LIMIT
 from ...module_utils.stackfile.relative_mounts import DATA, READ

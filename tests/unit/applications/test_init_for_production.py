@@ -10,6 +10,8 @@ BUILT = {"build": ".", "ports": ["3000:8000"]}
 OLD = "db:/var/lib/postgresql/data"
 MOUNTS = [
     ({"image": "postgres:18.4-alpine"}, OLD, "db:/var/lib/postgresql"),
+    ({"image": "postgis/postgis:18-3.6"}, OLD, "db:/var/lib/postgresql"),
+    ({"build": "db"}, OLD, "db:/var/lib/postgresql"),
     ({"image": "postgres:17"}, OLD, OLD),
     ({"image": "postgres"}, OLD, OLD),
     ({"image": "postgres:18", "environment": {"PGDATA": OLD[3:]}}, OLD, OLD),
@@ -20,7 +22,8 @@ MOUNTS = [
 @pytest.mark.parametrize(("body", "mount", "expected"), MOUNTS)
 def test_only_a_mount_that_cannot_work_is_replaced(tmp_path, body, mount, expected):
     one = {**body, "volumes": [mount]}
-    site = Site(tmp_path, {"compose.yml": compose(["db"], web=WEB, a=one, b=one)})
+    files = {"compose.yml": compose(["db"], web=WEB, a=one, b=one)}
+    site = Site(tmp_path, files | {"db/Dockerfile": "FROM pgvector/pgvector:pg18\n"})
     services = site.services()
     found = ["{source}:{target}".format(**m) for name in "ab" for m in services[name]["volumes"]]
     # A release adds a volume for the image's VOLUME, and names it after the service.

@@ -204,6 +204,12 @@ def test_a_database_without_a_version_gets_a_warning(image, path, count):
         ("postgres", {}, None, 1),
         ("postgres:18", {}, None, 1),
         ("postgres:17", {}, None, 0),
+        ("pgvector/pgvector:pg18", {}, None, 1),
+        ("pgvector/pgvector:0.8.1-pg17", {}, None, 0),
+        ("postgis/postgis:18-3.6", {}, None, 1),
+        ("postgis/postgis", {}, None, 0),
+        ("timescale/timescaledb:2.23.0-pg18", {}, None, 1),
+        ("kartoza/postgis:18-3.6", {}, ("/var/lib/postgresql",), 0),
         ("postgres:18", {"environment": {"PGDATA": "/var/lib/postgresql/data"}}, None, 0),
         ("postgres:18", {"command": "pg_dump"}, None, 0),
         (f"postgres:latest{DB1[4:]}", {}, None, 0),
@@ -215,3 +221,12 @@ def test_postgres_18_with_the_mount_of_17_is_rejected(image, more, declared, cou
     document = database(image, "/var/lib/postgresql/data", **more)
     found = lint.lint(document, "shop", lint.Swarm(facts={image: Image(volumes=declared)}))
     assert [one.level for one in found if one.rule == "database-mount"] == ["error"] * count
+
+
+@pytest.mark.parametrize(("folder", "count"), [("18/docker", 1), ("data", 0)])
+def test_a_build_on_postgres_18_is_rejected_unless_it_moves_its_data(folder, count):
+    variables = {"PG_MAJOR": "18", "PGDATA": f"/var/lib/postgresql/{folder}"}
+    facts = {"shop/db:1": Image(volumes=["/var/lib/postgresql"], environment=variables)}
+    document = database("shop/db:1", "/var/lib/postgresql/data")
+    found = lint.lint(document, "shop", lint.Swarm(facts=facts))
+    assert [one.rule for one in found].count("database-mount") == count
