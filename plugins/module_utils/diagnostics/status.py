@@ -19,6 +19,7 @@ from ..model.stopped import constraints, is_stopped
 from ..records import history, listing
 from ..records.stored import RELEASE_LABEL, current_record, read_records
 from ..rollout import exits
+from ..rollout.snapshot import restart_condition
 from ..stackfile import route_labels
 
 # The variable in which the playbooks register each manager's swarm_info.
@@ -120,7 +121,7 @@ def _has_finished(task: Api, service: Api) -> bool:
     if RUNS_ONCE in (service["Spec"].get("Labels") or {}):
         return True
     policy = service["Spec"]["TaskTemplate"].get("RestartPolicy") or {}
-    return exits.restart_condition(service) != "any" or policy.get("Delay", 0) >= SCHEDULE
+    return restart_condition(service) != "any" or policy.get("Delay", 0) >= SCHEDULE
 
 
 def _with_exits(service: dict[str, Any], done: int, ended: int) -> dict[str, Any]:

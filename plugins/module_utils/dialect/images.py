@@ -9,10 +9,11 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ..model.postgres_images import POSTGRES, postgres_in
 from ..model.references import familiar, parse_reference
 from ..stackfile.compose import Service
 from ..stackfile.dialect import ImageConfig, notes_of, with_notes
-from .lifecycle import START_PERIOD, START_SECONDS, revise_order
+from .lifecycle import START_PERIOD, START_SECONDS, revise_order, revise_worker
 from .mounts import absolute, keep_volumes
 from .service import Draft
 
@@ -25,7 +26,6 @@ DATA_FOLDERS = {
     "mongo": "/data/db",
     "mysql": "/var/lib/mysql",
     "nextcloud": "/var/www/html",
-    "postgres": "/var/lib/postgresql/data",
     "rabbitmq": "/var/lib/rabbitmq",
     "redmine": "/usr/src/redmine/files",
     "registry": "/var/lib/registry",
@@ -40,15 +40,14 @@ _LOOPBACK = ("??????7F", "0000000000000000FFFF0000??????7F", "000000000000000000
 
 
 def usual_folders(service: Service) -> list[str]:
-    reference = parse_reference(service.image)
-    name = familiar(reference.name)
+    name = familiar(parse_reference(service.image).name)
+    folder = DATA_FOLDERS.get(name, "")
+    if postgres := postgres_in(service.image):
+        # Without a version, only the official image is known to be the newest.
+        name, folder = "postgres", postgres.volume or (POSTGRES if name == "postgres" else "")
     # With another command, the image is a client or a script.
-    if name not in DATA_FOLDERS or not (service.command or "-").startswith(("-", name, "mysqld")):
-        return []
-    major = re.match(r"\d+", reference.tag or "")
-    if name == "postgres" and not (major and int(major[0]) < 18):
-        return ["/var/lib/postgresql"]
-    return [DATA_FOLDERS[name]]
+    serves = (service.command or "-").startswith(("-", name, "mysqld"))
+    return [folder] if folder and serves else []
 
 
 def data_paths(declared: Iterable[str]) -> set[str]:
@@ -92,6 +91,7 @@ def completed(document: Mapping[str, Any], images: Mapping[str, ImageConfig]) ->
 
 def _add_check(draft: Draft, image: ImageConfig) -> None:
     if image.has_check:
+        revise_worker(draft)
         # The engine takes the check's command and intervals from the image.
         if image.start_seconds < START_SECONDS:
             draft.body["healthcheck"] = {"start_period": START_PERIOD}

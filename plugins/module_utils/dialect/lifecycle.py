@@ -8,6 +8,8 @@ import re
 from collections.abc import Callable
 
 from ..model import workers
+from ..model.api import Api
+from ..model.postgres_images import is_postgres
 from ..model.references import image_name
 from ..stackfile import compose, compose_values, pauses
 from ..stackfile.compose import Service
@@ -23,7 +25,9 @@ MONITOR = "15s"
 START_FIRST = "a new task starts before the old one stops"
 STOP_FIRST = "the old task stops before a new one starts"
 MAY_END = "may end with exit code 0"
-_SERVERS = (*compose.SERVERS, "caddy", "httpd", "pgvector", "postgis", "traefik", "valkey")
+RUNS_AGAIN = "is started again after exit code 0"
+ROLLS_BACK = "a failed update rolls back"
+_SERVERS = (*compose.SERVERS, "caddy", "httpd", "traefik", "valkey")
 _SERVES = re.compile(r"$|-|(?:\w+-server|mariadbd|memcached|mongod|mysqld|nginx|postgres)(?: |$)")
 
 
@@ -52,7 +56,7 @@ def translate_restart(draft: Draft, is_server: bool) -> None:
     policy = as_mapping(as_mapping(body.get("deploy")).get("restart_policy"))
     if policy or restart in ("always", "unless-stopped"):
         return
-    if is_server or body.get("expose") or _serves(service):
+    if is_server:
         draft.changed("is a server, and is always restarted")
     elif not is_declared and workers.looks_like_worker(draft.name, service.command):
         draft.changed("is a worker, and is always restarted")
@@ -64,21 +68,25 @@ def translate_restart(draft: Draft, is_server: bool) -> None:
             deploy["labels"] = {**dict(pairs(deploy.get("labels"))), workers.UNDECLARED: "true"}
 
 
-def _serves(service: Service) -> bool:
-    is_stock = image_name(service.image) in _SERVERS and _SERVES.match(service.command)
-    return bool(is_stock) or compose.is_server(service, {})
+def serves(service: Service, body: Api) -> bool:
+    """Return whether a service's own entry shows that it is a server."""
+    is_known = image_name(service.image) in _SERVERS or is_postgres(service.image)
+    is_stock = is_known and _SERVES.match(service.command)
+    return bool(is_stock or body.get("expose")) or compose.is_server(service, {})
 
 
-def choose_updates(draft: Draft, port: int, is_file: Callable[[str], bool]) -> None:
+def choose_updates(
+    draft: Draft, port: int, is_file: Callable[[str], bool], is_server: bool = True
+) -> None:
     """Fill in the update settings that the file lacks. `port` is that of a route, or 0."""
     service, update = draft.parsed(), section(draft.body, "deploy", "update_config")
     if "failure_action" not in update:
         # Swarm takes any end of a task for a failed update.
         ends = service.may_end or service.restart.condition != "any"
-        update["failure_action"] = "continue" if ends else "rollback"
+        update["failure_action"] = "rollback" if is_server and not ends else "continue"
         if not ends:
             update.setdefault("monitor", MONITOR)
-            draft.changed("a failed update rolls back")
+            draft.changed(ROLLS_BACK if is_server else RUNS_AGAIN)
     draft.notes.ready_port = port
     if not port or "order" in update or pauses.is_alone_on_node(service):
         return
@@ -88,6 +96,14 @@ def choose_updates(draft: Draft, port: int, is_file: Callable[[str], bool]) -> N
         update["order"] = "start-first"
         section(draft.body, "deploy", "rollback_config").setdefault("order", "start-first")
         draft.changed(START_FIRST)
+
+
+def revise_worker(draft: Draft) -> None:
+    """Let a failed update roll back after all, because the worker has proved to be a server."""
+    changes = draft.notes.changes
+    if RUNS_AGAIN in changes:
+        section(draft.body, "deploy", "update_config")["failure_action"] = "rollback"
+        changes[changes.index(RUNS_AGAIN)] = ROLLS_BACK
 
 
 def revise_order(draft: Draft) -> None:

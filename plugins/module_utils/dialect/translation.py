@@ -215,10 +215,12 @@ class _Services:
             return
         port = self.settings.routes.get(draft.name, 0)
         is_awaited = (draft.name, Condition.HEALTHY.value) in self.awaited
-        is_server = bool(port or is_awaited or usual_folders(draft.parsed()))
+        service = draft.parsed()
+        is_server = bool(port or is_awaited or usual_folders(service))
+        is_server = is_server or lifecycle.serves(service, draft.body)
         networks.resolve_own_name(draft)
         lifecycle.translate_restart(draft, is_server)
-        lifecycle.choose_updates(draft, port, self.files.is_file)
+        lifecycle.choose_updates(draft, port, self.files.is_file, is_server)
 
     def drop_unused_contents(self) -> None:
         """Drop the secrets and configs that no service uses: Compose does not read their files."""

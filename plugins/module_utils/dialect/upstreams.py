@@ -19,7 +19,7 @@ from ..stackfile import compose, pauses
 from ..stackfile.dialect import notes_of, with_notes
 from ..stackfile.start_order import Condition, Dependency, Order
 from .first_start import calls
-from .lifecycle import MAY_END, choose_updates, translate_restart
+from .lifecycle import MAY_END, choose_updates, revise_worker, translate_restart
 from .service import Draft, section
 
 
@@ -103,4 +103,5 @@ def _serve(draft: Draft, port: int) -> None:
         if section(deploy, "update_config").get("failure_action") == "continue":
             del deploy["update_config"]["failure_action"]
         translate_restart(draft, is_server=True)
+    revise_worker(draft)
     choose_updates(draft, port, lambda _path: False)

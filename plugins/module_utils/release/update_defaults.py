@@ -4,6 +4,9 @@
 
 Swarm's default is to pause, which leaves the update half-way if the run is interrupted. A service
 gets the setting with new tasks, so an adopted one that is unchanged stays as it is.
+
+A worker may end with 0, which Swarm would take for a failure. So its update continues, and only the
+release judges it.
 """
 
 from __future__ import annotations
@@ -11,12 +14,13 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
+from ..dialect.lifecycle import serves
 from ..model.api import Api
 from ..stackfile import compose
 from ..stackfile.schema import as_mapping
 from .start_checks import keeps_its_tasks
 
-KEY, ROLLBACK = "failure_action", "rollback"
+KEY, ROLLBACK, CONTINUE = "failure_action", "rollback", "continue"
 
 
 def with_rollback(
@@ -33,10 +37,13 @@ def with_rollback(
         update = _update_config(document, name)
         if ends or KEY in update:
             continue
-        had_it = _update_config(recorded, name).get(KEY) == ROLLBACK
-        if had_it or not keeps_its_tasks(name, document, recorded, running):
+        earlier = _update_config(recorded, name).get(KEY)
+        is_kept = keeps_its_tasks(name, document, recorded, running)
+        if earlier in (ROLLBACK, CONTINUE) or not is_kept:
+            is_server = serves(service, services[name]) or compose.is_server(service, document)
+            action = ROLLBACK if is_server or (is_kept and earlier == ROLLBACK) else CONTINUE
             deploy = as_mapping(services[name].get("deploy"))
-            deploy = {**deploy, "update_config": {**update, KEY: ROLLBACK}}
+            deploy = {**deploy, "update_config": {**update, KEY: action}}
             services[name] = {**services[name], "deploy": deploy}
     return {**document, "services": services}
 

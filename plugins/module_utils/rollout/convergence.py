@@ -13,7 +13,7 @@ from enum import Enum
 
 from ..model.api import Api
 from ..model.task_presence import GONE, is_there
-from . import replicas
+from . import exits, replicas
 from .snapshot import (
     Snapshot,
     changed_at,
@@ -122,12 +122,17 @@ class _Evaluation:
         self.state = None if evidence.unchanged else self.update.get("State")
         # An update that paused earlier leaves tasks of two specs, and both serve.
         self.counted = self.tasks if evidence.unchanged else current
+        # A worker's completed run stands for its slot, also in the pause before the next one.
+        runs = exits.ended_runs(service, self.counted)
+        self.runs = {slot_of(run): run for run in runs if run.get("NodeID") in snapshot.ready_nodes}
         if is_job(service):
             self.one_off: list[Api] = []
             self.good = replicas.completed_job_tasks(service, self.counted)
         else:
             self.one_off = replicas.completed_one_off_tasks(service, self.counted)
-            self.good = list(filter(snapshot.is_running, self.counted)) or self.one_off
+            running = list(filter(snapshot.is_running, self.counted))
+            pausing = [run for slot, run in self.runs.items() if slot not in map(slot_of, running)]
+            self.good = running + pausing or self.one_off
         self.replicas = replicas.count(service, self.good, snapshot)
         outdated = self._outdated_tasks()
         self.frozen = [task for task in outdated if self._is_frozen(task)]
@@ -151,7 +156,8 @@ class _Evaluation:
         if self.one_off and self.replicas.as_desired:
             ended = self._plain(Verdict.CONVERGED, WORK_ENDED, final=True)
             return replace(ended, desired=0, running=0, nodes=())
-        if self.state == "paused":
+        has_only_runs = self.runs and not any(has_failed(t, self.service) for t in self.current)
+        if self.state == "paused" and not (has_only_runs and self.replicas.as_desired):
             return self._explained(Verdict.PAUSED, message or "the update is paused", final=True)
         if self.replicas.as_desired and not self.to_replace and self.state != "updating":
             return self._at_full_strength()
@@ -207,7 +213,8 @@ class _Evaluation:
         evidence = self.evidence
         doubtful = evidence.had_failures or evidence.lacks_health_check
         proven = is_job(self.service) or (self.state == "completed" and not doubtful)
-        ages = (self.snapshot.now - changed_at(task) for task in self.good)
+        unproven = (task for task in self.good if slot_of(task) not in self.runs)
+        ages = (self.snapshot.now - changed_at(task) for task in unproven)
         if proven or not any(-CLOCK_SKEW <= age < evidence.settle for age in ages):
             return self._plain(Verdict.CONVERGED, state + self._leftover_note(), final=True)
         text = f"{state}, but not for long yet"

@@ -16,8 +16,18 @@ from ..engine.client import epoch, short_name
 from ..model import workers
 from ..model.api import Api
 from ..model.run_labels import labels_of
-from ..records.stored import Record
-from .snapshot import changed_at, created_at, is_job, newest_by_slot, slot_of, state_of
+from ..model.task_presence import GONE
+from .snapshot import (
+    changed_at,
+    created_at,
+    has_ended_run,
+    is_job,
+    is_reachable,
+    newest_by_slot,
+    restart_condition,
+    slot_of,
+    state_of,
+)
 
 # A release watches a new task for longer than this, so a worker cannot end sooner unnoticed.
 QUICK_SECONDS = 10.0
@@ -32,12 +42,7 @@ CRONJOB = "swarm.cronjob.enable"  # swarm-cronjob starts such a service
 STACK_LABEL = "com.docker.stack.namespace"
 
 
-def restart_condition(service: Api) -> str:
-    policy = service["Spec"]["TaskTemplate"].get("RestartPolicy") or {}
-    return str(policy.get("Condition") or "any")
-
-
-def recorded_at(good: Record | None) -> float:
+def recorded_at(good: Api | None) -> float:
     """Return when a stack's last good release was recorded; without one, no task outlived it."""
     return epoch(good["when"]) if good else math.inf
 
@@ -72,6 +77,17 @@ def ended_workers(service: Api, tasks: Sequence[Api], released_at: float) -> lis
     ]
 
 
+def ended_runs(service: Api, tasks: Sequence[Api]) -> list[Api]:
+    """Return each slot's last ended task, if it was a worker's run and the next one can follow."""
+    coming = {
+        slot_of(task)
+        for task in tasks
+        if task.get("DesiredState") in ("ready", "running") and not task["Status"].get("Err")
+    }
+    last = newest_by_slot(task for task in tasks if state_of(task) in GONE)
+    return [task for slot, task in last.items() if slot in coming and has_ended_run(task, service)]
+
+
 def forced(spec: Api) -> dict[str, Any]:
     """Return a service's spec with which Swarm replaces all tasks, also those that have ended."""
     template = spec["TaskTemplate"]
@@ -96,8 +112,7 @@ def _must_run(service: Api) -> bool:
     return bool(
         restart_condition(service) == "any"
         or check.get("Test", ["NONE"])[:1] != ["NONE"]
-        or (spec.get("EndpointSpec") or service.get("Endpoint") or {}).get("Ports")
-        or any(name.startswith("traefik.http.") for name in labels_of(service))
+        or is_reachable(service)
         or (
             workers.looks_like_worker(_name(service), command) and CRONJOB not in labels_of(service)
         )

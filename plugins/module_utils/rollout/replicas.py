@@ -18,13 +18,14 @@ from ..model.placement import (
     parse_constraint,
     read_constraints,
 )
-from .exits import is_finished_work, restart_condition
+from .exits import is_finished_work
 from .snapshot import (
     FAILED,
     Snapshot,
     is_job,
     mode_of,
     newest_by_slot,
+    restart_condition,
     slot_of,
     state_of,
 )

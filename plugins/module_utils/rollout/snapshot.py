@@ -14,6 +14,7 @@ from ..engine.progress import shown_name
 from ..model.api import Api
 from ..model.modes import mode_name
 from ..model.node_names import node_name
+from ..model.run_labels import labels_of
 
 # Task states. "shutdown", "remove" and "orphaned" are the orchestrator's doing, so not failures.
 FAILED = ("failed", "rejected")
@@ -117,8 +118,34 @@ def newest_by_slot(tasks: Iterable[Api]) -> dict[int | str, Api]:
 
 
 def has_failed(task: Api, service: Api) -> bool:
-    """Return whether a task ended by itself. Only a job's task may do that, with exit code 0."""
-    return state_of(task) in FAILED or (state_of(task) == "complete" and not is_job(service))
+    """Return whether a task ended by itself. Only jobs and workers may, with exit code 0."""
+    is_meant = is_job(service) or has_ended_run(task, service)
+    return state_of(task) in FAILED or (state_of(task) == "complete" and not is_meant)
+
+
+def has_ended_run(task: Api, service: Api) -> bool:
+    """Return whether a task has exited with 0, and belongs to a worker that Swarm starts again."""
+    if state_of(task) != "complete" or is_job(service) or restart_condition(service) != "any":
+        return False
+    spec = service["Spec"]
+    # A check without a command has the timing for the image's own check.
+    check = spec["TaskTemplate"].get("ContainerSpec", {}).get("Healthcheck")
+    if is_reachable(service) or (check and check.get("Test") != ["NONE"]):
+        return False
+    # Swarm itself would undo each update for such an end. A server with private ports has this.
+    rolls_back = (spec.get("UpdateConfig") or {}).get("FailureAction") == "rollback"
+    return not (rolls_back and changed_at(task) - created_at(task) < monitor_seconds(service))
+
+
+def is_reachable(service: Api) -> bool:
+    """Return whether a service has a published port or a route."""
+    ports = (service["Spec"].get("EndpointSpec") or service.get("Endpoint") or {}).get("Ports")
+    return bool(ports) or any(name.startswith("traefik.http.") for name in labels_of(service))
+
+
+def restart_condition(service: Api) -> str:
+    policy = service["Spec"].get("TaskTemplate", {}).get("RestartPolicy") or {}
+    return str(policy.get("Condition") or "any")
 
 
 def mode_of(service: Api) -> tuple[str, Api]:

@@ -50,10 +50,14 @@ def last_failure(
     update = update_status(service)
     blamed = TASK_IN_MESSAGE.search(f"{rollback_reason or ''}\n{update.get('Message') or ''}")
     since = epoch(update.get("StartedAt") or "")
+    # Swarm also stops an update for a worker's end with 0, unless the update is set to continue.
+    ends = ("complete",) if update.get("State", "").startswith(("rollback", "paused")) else ()
     failed = [
         task
         for task in tasks
-        if has_failed(task, service) or (error_of(task) and state_of(task) not in GONE)
+        if has_failed(task, service)
+        or state_of(task) in ends
+        or (error_of(task) and state_of(task) not in GONE)
         if created_at(task) >= since
     ]
     candidates = [task for task in tasks if blamed and task["ID"] == blamed[1]] or failed

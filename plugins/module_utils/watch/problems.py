@@ -126,6 +126,8 @@ def _is_down(service: Api, tasks: Sequence[Api], live: Collection[str], now: flo
         return stopped.is_stopped(service["Spec"])
     if all(exits.is_finished_work(task, service, tasks) for task in newest):
         return False
+    if any(task["NodeID"] in live for task in exits.ended_runs(service, tasks)):
+        return False
     running = [task for task in tasks if state_of(task) == "running" and task["NodeID"] in live]
     return not any(now - changed_at(task) >= STABLE_SECONDS for task in running)
 

@@ -269,7 +269,9 @@ def test_the_start_period_is_extended_unless_the_file_targets_swarm(tmp_path, de
 ROUTED, STOPS, STARTS = {"routes": ROUTES}, ("stop-first", "rollback"), ("start-first", "rollback")
 UPDATES = {
     "a helper": ({}, {}, ("stop-first", "continue")),
-    "a worker": ({"restart": "unless-stopped"}, {}, STOPS),
+    "a worker": ({"restart": "unless-stopped"}, {}, ("stop-first", "continue")),
+    "a server": ({"restart": "always", "expose": [9000]}, {}, STOPS),
+    "an extended database": ({"image": "timescale/timescaledb:latest-pg17"}, {}, STOPS),
     "a stock server": ({"image": "redis", "command": "redis-server --save 1"}, {}, STOPS),
     "a job": ({}, {"before": ["web"]}, ("stop-first", "pause")),
     "routed": ({}, ROUTED, STARTS),
@@ -285,7 +287,8 @@ UPDATES = {
 def test_a_service_gets_the_update_that_is_safe_for_it(tmp_path, body, definition, update):
     found = service(tmp_path, web(**body), **definition)
     assert (found.update.order, found.update.failure_action) == update
-    assert (found.rollback.order, found.may_end) == (update[0], update[1] == "continue")
+    may_end = update[1] == "continue" and "restart" not in body
+    assert (found.rollback.order, found.may_end) == (update[0], may_end)
 
 
 @pytest.mark.parametrize(("edge_only", "errors"), [(False, ["port-taken"]), (True, [])])

@@ -7,8 +7,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.update_
 )
 
 
-def stack(image="web:1", **deploy):
-    return {"services": {"web": {"image": image, "deploy": deploy}}}
+def stack(image="web:1", ports=("80:80",), **deploy):
+    return {"services": {"web": {"image": image, "ports": list(ports), "deploy": deploy}}}
 
 
 def action(name):
@@ -24,6 +24,22 @@ CASES = {
     "an unchanged service without it": (stack(), [], stack(), RUNNING, None),
     "a service that is being adopted": (stack(), [], {}, RUNNING, None),
     "the file's own choice": (stack(**action("pause")), [], {}, {}, "pause"),
+    "a worker": (stack(ports=()), [], {}, {}, "continue"),
+    "its next release": (
+        stack(ports=()),
+        [],
+        stack(ports=(), **action("continue")),
+        RUNNING,
+        "continue",
+    ),
+    "an unchanged worker": (
+        stack(ports=()),
+        [],
+        stack(ports=(), **action("rollback")),
+        RUNNING,
+        "rollback",
+    ),
+    "a database": (stack("pgvector/pgvector:pg18", ()), [], {}, {}, "rollback"),
     "a job before the release": (stack(), ["web"], {}, {}, None),
     "a job of Swarm": (stack(mode="replicated-job"), [], {}, {}, None),
     "a task that may end": (stack(restart_policy={"condition": "none"}), [], {}, {}, None),

@@ -129,6 +129,7 @@ RULES: dict[str, tuple[dict[str, Any], str, bool, int, str]] = {
                 task("u", "complete", slot=2, age=4, exit=0, created=30),
                 task("b", slot=2, age=4),
             ],
+            "health": True,
             "update": "completed",
         },
         "pending",
@@ -433,7 +434,7 @@ RULES: dict[str, tuple[dict[str, Any], str, bool, int, str]] = {
         "'none' never starts it again",
     ),
     "exited with 0 under any": (
-        {"tasks": [GOOD[0], task("b", "complete", slot=2)], "restart": "any"},
+        {"tasks": [GOOD[0], task("b", "complete", slot=2)], "restart": "any", "health": True},
         "failed",
         False,
         1,
@@ -768,7 +769,7 @@ ERRORS: dict[str, tuple[dict[str, Any], str | None]] = {
 def test_last_error_gives_the_engine_message_or_the_exit_code(
     failed: dict[str, Any], text: str
 ) -> None:
-    result = look([GOOD[0], failed | {"Slot": 2}])["web"]
+    result = look([GOOD[0], failed | {"Slot": 2}], health=True)["web"]
     assert text in (result.last_error or "")
 
 
