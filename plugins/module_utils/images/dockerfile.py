@@ -23,6 +23,12 @@ _WORD = re.compile(r"""(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+""")
 _VARIABLE = re.compile(r"\$(?:(\w+)|\{(\w+)(?:(:[-+])([^}]*))?\})")
 _ARGUMENT = re.compile(r"""(\w+)(?:(=)("[^"]*"|'[^']*'|\S*))?""")
 _MOUNT = re.compile(r"--mount=(\S+)")
+_GIT = r"\bgit(?: +(?:-[cC] +\S+|--\S+))* +"
+_READS_GIT = re.compile(
+    rf"{_GIT}(?:describe|log|ls-files|rev-list|rev-parse|show|submodule|symbolic-ref)\b"
+    r"|(?<![\w.-])\.git/(?:HEAD|refs|packed-refs)"
+)
+_MAKES_GIT = re.compile(rf"{_GIT}(?:clone|init)\b")
 
 
 @dataclass(frozen=True)
@@ -95,14 +101,30 @@ def may_read(text: str, path: str) -> bool:
             return True
         if word == "RUN" and any(map(_mounts_context, _MOUNT.findall(rest))):
             return True
-        if word in ("COPY", "ADD") and not re.match(r"(?:--\S+\s+)*--from=", rest):
-            sources += _copied(re.sub(r"^(?:--\S+\s+)*", "", rest))
+        sources += _copied(word, rest)
     # Without any COPY, a base image's ONBUILD probably copies the sources.
     return not sources or any(_may_match(source, path) for source in sources)
 
 
-def _copied(arguments: str) -> list[str]:
-    """Return the sources among the arguments of COPY, which may be a JSON list."""
+def names_git(text: str) -> bool:
+    """Return whether a Dockerfile copies or mounts `.git`, or runs git on copied files."""
+    lines = list(_instructions(text))
+    commands = "\n".join(rest for word, rest in lines if word == "RUN")
+    sources = [source for word, rest in lines for source in _copied(word, rest)]
+    for mount in filter(_mounts_context, _MOUNT.findall(commands)):
+        sources += re.findall(r"\b(?:source|src)=([^,]+)", mount)
+    names = (name for path in sources if "://" not in path for name in path.strip("\"'").split("/"))
+    if any(name.startswith(".g") and fnmatchcase(".git", name) for name in names):
+        return True
+    reads_own = _READS_GIT.search(commands) and not _MAKES_GIT.search(commands)
+    return bool(reads_own) and may_read(text, ".git/HEAD")
+
+
+def _copied(word: str, rest: str) -> list[str]:
+    """Return the sources that an instruction copies from the context. They may be a JSON list."""
+    if word not in ("COPY", "ADD") or re.match(r"(?:--\S+\s+)*--from=", rest):
+        return []
+    arguments = re.sub(r"^(?:--\S+\s+)*", "", rest)
     with suppress(ValueError):
         if arguments.startswith("["):
             return [str(path) for path in json.loads(arguments)[:-1]]

@@ -13,6 +13,7 @@ from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Any
 
+from ..engine import git_command
 from ..model.nodes import label_text
 from ..model.references import ADD_BUILD, familiar, is_absent, parse_reference, registry_of
 from ..model.registries import image_in
@@ -28,7 +29,9 @@ BUILD_OPTIONS = (
     *("secrets", "ssh", "folder", "additional_contexts", "provenance", "withheld"),
 )
 # These names stay out of an image, unless an exception in the .dockerignore names them.
-ALWAYS_IGNORED = ("__pycache__", ".git")
+# A Dockerfile can name .git too.
+GIT = ".git"
+ALWAYS_IGNORED = ("__pycache__", GIT)
 # A task hashes a context for its tag, its plan and its manifest.
 HASHES = Hashes()
 
@@ -53,12 +56,25 @@ def _never_sent(patterns: Iterable[str]) -> set[str]:
     return set(ALWAYS_IGNORED) - named
 
 
-def sent_paths(folder: Path, file: str = "Dockerfile", withheld: Iterable[str] = ()) -> list[str]:
+def needs_git(folder: Path, file: str, inline: str | None = None) -> bool:
+    """Return whether a build's Dockerfile names `.git`. Raises OSError."""
+    if not inline and (folder / file).is_file():
+        inline = (folder / file).read_text("utf-8-sig", "replace")
+    return dockerfile.names_git(inline or "")
+
+
+def sent_paths(
+    folder: Path,
+    file: str = "Dockerfile",
+    withheld: Iterable[str] = (),
+    with_git: bool | None = None,
+) -> list[str]:
     """The paths of a build context that a builder needs: relative, each after its folder.
 
     The Dockerfile and the lists of what is ignored are among them even where they ignore
     themselves: Docker reads them all the same. Secrets never are, whatever those lists say;
-    `withheld` names those of this run. Raises OSError and ValueError.
+    `withheld` names those of this run. `with_git` replaces the answer of needs_git for `file`.
+    Raises OSError and ValueError.
     """
     folder = folder.resolve()
     if context_secrets.holds_credentials(folder):
@@ -74,7 +90,8 @@ def sent_paths(folder: Path, file: str = "Dockerfile", withheld: Iterable[str] =
     needed = {one.as_posix() for path in inside for one in (path, *path.parents)}
     has_exceptions = any(pattern.startswith("!") for pattern in patterns)
     sent: set[str] = set()
-    never = _never_sent(patterns)
+    with_git = needs_git(folder, file) if with_git is None else with_git
+    never = _never_sent(patterns) - ({GIT} if with_git else set())
 
     def visit(above: tuple[str, ...]) -> None:
         prefix = f"{above[-1]}/" if above else ""
@@ -106,15 +123,33 @@ def tree_hash(folder: Path, file: str = "Dockerfile", withheld: Iterable[str] = 
     return _tree_hash(folder, file, withheld)
 
 
-def _tree_hash(folder: Path, file: str, withheld: Iterable[str]) -> str:
+def _revision(git: Path) -> str:
+    """Return a repository's commit and nearest tags, or "". Its files differ between clones."""
+    commit = git_command.text(git.parent, "--git-dir", GIT, "rev-parse", "--verify", "HEAD")
+    return commit and commit + git_command.text(
+        git.parent, "describe", "--tags", "--always", "--long", "--abbrev=40"
+    )
+
+
+def _tree_hash(
+    folder: Path, file: str, withheld: Iterable[str], with_git: bool | None = None
+) -> str:
     file = posixpath.normpath(file)  # as the paths below are written
     patterns = _patterns_of(folder, file)
     # The default name is not hashed, so that images built by earlier versions still match.
     digest = hashlib.sha256(b"" if file == "Dockerfile" else f"{file}\0\n".encode())
-    for relative in sorted(sent_paths(folder, file, withheld), key=lambda one: one.split("/")):
-        if relative != file and is_ignored(relative, patterns):
+    repositories: tuple[str, ...] = ()
+    paths = sent_paths(folder, file, withheld, with_git)
+    for relative in sorted(paths, key=lambda one: one.split("/")):
+        if relative.startswith(repositories):
             continue
         path = f"{folder}/{relative}"
+        if posixpath.basename(relative) == GIT and (revision := _revision(Path(path))):
+            digest.update(os.fsencode(f"{relative}\0{revision}\n"))
+            repositories += (f"{relative}/",)
+            continue
+        if relative != file and is_ignored(relative, patterns):
+            continue
         status = os.lstat(path)
         if stat.S_ISLNK(status.st_mode):
             digest.update(os.fsencode(f"{relative}\0link\0{Path(path).readlink()}\n"))
@@ -184,8 +219,13 @@ def _planned(
     options |= {"inline": inline} if inline else {}
     options |= {"no_cache": tag} if build.get("no_cache") else {}  # each tag is built anew
     withheld = build.get("withheld", ())
-    if (tree := (str(folder), file, *withheld)) not in trees:
-        trees[tree] = (_tree_hash if inline else tree_hash)(folder, file, withheld)
+    with_git = dockerfile.names_git(text)
+    if (tree := (str(folder), file, str(with_git), *withheld)) not in trees:
+        trees[tree] = (
+            _tree_hash(folder, file, withheld, with_git)
+            if inline
+            else tree_hash(folder, file, withheld)
+        )
     return {
         **build,
         **({"dockerfile_inline": inline} if inline else {}),

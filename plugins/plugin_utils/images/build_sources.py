@@ -20,7 +20,7 @@ from ...module_utils.engine.private_files import write as write_file
 from ...module_utils.images import context_copy
 from ...module_utils.images.build_options import private_files
 from ...module_utils.images.context_copy import FILE, FOLDER, LINK, OTHER, Manifest, kind_of
-from ...module_utils.images.resolution import HASHES, sent_paths
+from ...module_utils.images.resolution import HASHES, needs_git, sent_paths
 from ...module_utils.images.source_label import source_label
 from ...module_utils.images.supply_order import Attachment, Transfer
 from ...module_utils.model.api import Api
@@ -35,6 +35,7 @@ class Context:
     name: str
     folder: Path
     withheld: tuple[str, ...]
+    with_git: bool = False
     dockerfiles: set[str] = field(default_factory=set)
     manifest: Manifest = field(default_factory=dict)
     sizes: dict[str, int] = field(default_factory=dict)
@@ -46,7 +47,9 @@ class Context:
         # A world-writable context comes from a checkout without a umask, such as GitLab's.
         # In any other context, the user has chosen the modes.
         umask = 0o022 if self.folder.stat().st_mode & stat.S_IWOTH else 0
-        lists = [sent_paths(self.folder, file, self.withheld) for file in self.dockerfiles]
+        lists = [
+            sent_paths(self.folder, file, self.withheld, self.with_git) for file in self.dockerfiles
+        ]
         manifest = {}
         for relative in {""}.union(*lists):
             path = f"{self.folder}/{relative}"
@@ -73,8 +76,12 @@ class Sources:
             own_list = os.path.isfile(folder / f"{file}.dockerignore") and file
             # BuildKit keeps its own copy by this name, so that of another stack must differ.
             suffix = f"-{hashlib.sha256(f'{stack} {key}'.encode()).hexdigest()[:8]}"
-            context = Context(re.sub("[^A-Za-z0-9-]", "_", key) + suffix, folder, withheld)
-            self._by_key[key] = shared.setdefault((folder, withheld, own_list), context)
+            with_git = False
+            with suppress(OSError):  # the build's plan reports an unreadable Dockerfile
+                with_git = needs_git(folder, file, build.get("dockerfile_inline"))
+            name = re.sub("[^A-Za-z0-9-]", "_", key) + suffix
+            context = Context(name, folder, withheld, with_git)
+            self._by_key[key] = shared.setdefault((folder, withheld, own_list, with_git), context)
             self._by_key[key].dockerfiles.add(file)
 
     def attach(self, build: Api, image: str, secrets: Mapping[str, object]) -> Attachment:

@@ -20,7 +20,7 @@ from ...module_utils.images.supply_order import Order, Outcome
 from ..output import printing, progress
 from ..release.stack_role import StackAction
 from ..runtime.variables import Variables
-from .build_logs import masked_log
+from .build_logs import masked_log, remedies
 from .build_sources import Memory, Sources
 from .request import ImageInputs, ImageRequest
 
@@ -65,7 +65,8 @@ def exchange(
         if outcome.builds or outcome.is_load_failed:  # other_builder.py continues
             return outcome
         if outcome.failure:
-            raise SupplyError.of(outcome.failure, *outcome.log.splitlines())
+            advice = remedies(outcome.log, (one.manifest for one in sources.contexts.values()))
+            raise SupplyError.of(outcome.failure, *outcome.log.splitlines(), *advice)
         log, theirs = outcome.log or log, outcome.manifests
         if outcome.untagged:
             order = replace(order, plans=[], builds=[], load_from="", tags=outcome.untagged)

@@ -35,7 +35,8 @@ def of_builds(inputs: Mapping[str, Any]) -> str:
 
 
 def _of_context(context: Path, dockerfile: str, withheld: tuple[str, ...]) -> str:
-    paths = sent_paths(context, dockerfile, [*withheld, *git_command.ignored(context)])
+    withheld = (*withheld, *git_command.ignored(context))
+    paths = sent_paths(context, dockerfile, withheld, with_git=False)
     if (context / dockerfile).is_file():
         paths.append(dockerfile)  # it may lie outside of the context
     contents = {path: _content(f"{context}/{path}") for path in paths}
