@@ -29,6 +29,12 @@ from .data_facts import Release, bare, consent, names
 from .facts import service_finding
 
 ALWAYS_THERE = re.compile(r"/|/(?:dev|proc|run|sys|tmp|etc|var/run)|(?:/var)?/run/docker\.sock")
+# A desktop or another distribution has these paths. An empty one on a server replaces none of them.
+TIME_ZONE = re.compile(r"/etc/(?:timezone|localtime)|/usr/share/zoneinfo(?:/.*)?")
+OF_OTHER_SYSTEMS = re.compile(
+    r"/(?:tmp/\.X11-unix|(?:var/)?run/(?:dbus|user|host-services)|dev/(?!shm/)[^/]+|etc/pki"
+    r"|etc/ca-certificates|etc/sysconfig)(?:/.*)?"
+)
 MEANT = consent("data-left-behind")
 
 
@@ -333,7 +339,14 @@ def _check_missing(
     if lacking:
         text = f"mounts {mount.path}, which does not exist on {names(lacking)}"
         remedy = "Create it there, or constrain the service to the nodes that have it."
-        if mount.is_shared and release.is_mounted(mount):
+        if TIME_ZONE.fullmatch(mount.path):
+            remedy = "Take the mount out. To choose a time zone, set TZ, as in TZ=Europe/Paris."
+        elif OF_OTHER_SYSTEMS.fullmatch(mount.path):
+            remedy = "It belongs to the system, so do not create it. Take the mount out"
+            remedy += (
+                "." if lacking == list(usable) else ", or constrain the service to other nodes."
+            )
+        elif mount.is_shared and release.is_mounted(mount):
             remedy = f"Check what these nodes have mounted at {mounts.SHARED_ROOT}."
         yield service_finding("bind-missing", service, text, remedy)
 

@@ -565,3 +565,17 @@ REFUSED = {
 def test_a_move_that_cannot_keep_all_data_is_rejected(document, there, given, text):
     with pytest.raises(move.MoveError, match=text):
         planned(document, there, **given)
+
+
+@pytest.mark.parametrize(
+    ("path", "remedy"),
+    [
+        ("/etc/timezone", "Take the mount out. To choose a time zone, set TZ"),
+        ("/tmp/.X11-unix", "do not create it. Take the mount out."),
+        ("/run/dbus/system_bus_socket", "do not create it. Take the mount out."),
+        ("/var/log/shop", "Create it there"),
+    ],
+)
+def test_a_missing_part_of_the_system_is_not_to_be_created(path, remedy):
+    (finding,) = checked(file(one(W1, mount=f"{path}:{path}:ro")), cluster()).findings
+    assert remedy in finding.remedy
