@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _stack_workers
-short_description: "[PRIVATE] Start services again whose tasks have exited with 0"
+short_description: "[PRIVATE] Start services again whose tasks have exited with 0, or lack a file"
 description:
   - Runs on a manager, and does not wait. The release's verdict covers the new tasks.
 extends_documentation_fragment:
@@ -21,7 +21,12 @@ options:
     description: Short names of the services.
     type: list
     elements: str
-    required: true
+    default: []
+  tasks:
+    description: IDs of tasks. The service of each one that is still meant to run is started too.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -30,7 +35,7 @@ from functools import partial
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.specs import update
 from ..module_utils.engine.transient import retried
 from ..module_utils.rollout.exits import forced
@@ -40,18 +45,25 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "stack": {"type": "str", "required": True},
-            "services": {"type": "list", "elements": "str", "required": True},
+            "services": {"type": "list", "elements": "str", "default": []},
+            "tasks": {"type": "list", "elements": "str", "default": []},
             **ENGINE_OPTIONS,
         }
     )
     stack = module.params["stack"]
     try:
         engine = Engine(module.params["docker_host"])
-        for name in module.params["services"]:
-            retried(partial(update, engine, f"/services/{stack}_{name}", forced))
+        names = [f"{stack}_{name}" for name in module.params["services"]]
+        if ids := module.params["tasks"]:
+            tasks = engine.get(
+                "/tasks", filters={**stack_filter(stack), "desired-state": ["running"]}
+            )
+            names += sorted({task["ServiceID"] for task in tasks if task["ID"] in ids})
+        for name in names:
+            retried(partial(update, engine, f"/services/{name}", forced))
     except EngineError as error:
         module.fail_json(msg=f"the workers of the stack {stack}: {error}. Repeat the run.")
-    module.exit_json(changed=True)
+    module.exit_json(changed=bool(names))
 
 
 if __name__ == "__main__":

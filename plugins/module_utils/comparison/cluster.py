@@ -56,6 +56,7 @@ from ..stackfile import compose, dialect, gate, mounts, private_ports, relay, st
 from ..stackfile.gate import Consent, Gate, Privacy
 from ..stackfile.schedule import is_cronjob
 from ..volumes import image_volumes
+from . import mount_points
 
 Changes = dict[str, changes.ServiceChange]
 
@@ -176,7 +177,7 @@ def read(engine: Engine, params: Mapping[str, Any], docker: str = "") -> dict[st
             view, number, params.get("secret_names"), params.get("replicas")
         )
     omitted = ["stands", "relay_nodes", "unjudged", "recorded_routes", "port_findings"]
-    omitted.append("gate_before")
+    omitted += ["gate_before", "mount_points"]
     if options.compose_text is not None:
         result |= encode(_compare_text(view, Tools(engine, docker)))
         omitted += VOLUME_RESULTS if options.volumes is None else ()
@@ -287,9 +288,10 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         steps = [] if found.work() else rollback_order.steps(document, entries)
     else:
         steps = _steps(view, given, document, before, entries, found)
+    earlier = good_files(view.records)
+    points = mount_points.of_release(stack, given, earlier, view.snapshot)
     if volume_options is not None:
         touched = data.touched_services(given, entries, steps, view.cluster)
-        earlier = good_files(view.records)
         release = Release(stack, compose.parse(given), touched, view.cluster, earlier=earlier)
         questions = data.questions(release)
     else:
@@ -315,6 +317,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         port_findings=[finding.to_json() for finding in port_findings],
         touched=touched,
         data_questions=questions,
+        mount_points=points if points.leaving or points.added else None,
         plan_lines=[
             *comparison.plan_lines,
             *gate.plan_lines(view.gate, document),
@@ -425,12 +428,14 @@ def _isolated(
     stack, edge = view.stack, view.options.edge
     if not edge or not relay.memberships(given):
         return isolation.Isolation(relay.without_relay(given))
-    services = view.engine.get("/services")
+    services, networks = view.engine.get("/services"), view.engine.get("/networks")
+    members = neighbours.running_members(services, networks)
     current = isolation.Current(
         (current_record(view.records) or {}).get("compose") or {"services": {}},
         view.running,
         isolation.running_ports(stack, services),
-        neighbours.linked(stack, services, view.engine.get("/networks")),
+        neighbours.linked(stack, services, networks),
+        {member.name: list(member.aliases) for member in members if member.stack == stack},
     )
     return isolation.isolate(
         stack,

@@ -24,8 +24,6 @@ from . import outside
 Document = Mapping[str, Any]
 DigestOf = Callable[[str], str]  # asks an image's registry, and returns "" without a response
 
-SHARED_ONLY = Membership(edge=True, own=False)
-
 
 class Move(str, enum.Enum):
     """Which running services may leave `edge` in a release."""
@@ -41,13 +39,15 @@ class Current:
 
     `recorded` is the compose file of the last good release, `running` is history.running_state, and
     `ports` are the running relay's. `linked` maps a service to a service of another stack, if both
-    are in `edge` and either names the other in its settings.
+    are in `edge` and either names the other in its settings. `networks` has the full names of each
+    service's networks.
     """
 
     recorded: Document
     running: Mapping[str, Document]
     ports: Mapping[Listener, int] = field(default_factory=dict)
     linked: Mapping[str, str] = field(default_factory=dict)
+    networks: Mapping[str, Collection[str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -93,7 +93,11 @@ def isolate(
     members = relay.memberships(written)
     had = {n: one for n, one in relay.memberships(current.recorded).items() if n in current.running}
     if not current.recorded["services"]:  # an interrupted first release, or one without its file
-        had = {name: SHARED_ONLY for name in current.running if not current.ports}
+        had = {
+            name: Membership(edge=True, own=relay.NETWORK_PREFIX + stack in joined)
+            for name, joined in current.networks.items()
+            if routes.EDGE in joined and name != RELAY
+        }
     target = {name: _target(stack, name, written, had, current.linked) for name in members}
     kept = {name: had.get(name, target[name]) for name in members}
 

@@ -14,6 +14,15 @@ from .changes import Action, ServiceChange
 
 
 @dataclass(frozen=True)
+class MountPoints:
+    """The empty files below configs and secrets, as paths by volume."""
+
+    leaving: dict[str, list[str]] = field(default_factory=dict)  # removed before the release
+    added: dict[str, list[str]] = field(default_factory=dict)  # removed before its rollback
+    tasks: list[str] = field(default_factory=list)  # they lose a file with its mount point
+
+
+@dataclass(frozen=True)
 class Comparison:
     """The module stack_release documents these fields as its results.
 
@@ -47,6 +56,7 @@ class Comparison:
     plan_lines: list[str] = field(default_factory=list)
     touched: list[str] = field(default_factory=list)
     data_questions: list[dict[str, Any]] = field(default_factory=list)
+    mount_points: MountPoints | None = None
     obstacles: dict[str, Any] = field(default_factory=dict)
     rejections: list[str] = field(default_factory=list)
     port_findings: list[dict[str, str]] = field(default_factory=list)  # the lint reports them

@@ -15,7 +15,7 @@ from ..stackfile import compose, relay, route_labels, routes
 from ..stackfile.laptop_ports import laptop_ports
 from . import backup_first, database_move, dump_waits, halt, replaced_tasks
 from .changes import is_ordinary
-from .comparison import Comparison
+from .comparison import Comparison, MountPoints
 from .config import Purpose, RecordId, ReleaseRequest
 from .database_move import Move
 from .obstacles import before_steps
@@ -87,6 +87,7 @@ class Prepare:
     keeps_before: int = 0  # see halt.due_before
     workers: list[str] = field(default_factory=list)  # they have ended, and are started again
     backup: int = 0  # this release's number if the volumes are backed up first
+    mount_points: MountPoints = field(default_factory=MountPoints)
 
 
 @dataclass(frozen=True)
@@ -253,10 +254,12 @@ class _Phases:
         else:
             staged = parts[:1] if has_early_work else parts
         workers = replaced_tasks.restarted(self.comparison) if self.deploys else []
+        points = (self.comparison.mount_points if self.deploys else None) or MountPoints()
         return Prepare(
             workers=workers,
+            mount_points=points,
             prepares=inspect.inspects
-            or bool(self.hooks or self.holds or config.kept or workers)
+            or bool(self.hooks or self.holds or config.kept or workers or points.leaving)
             or staged != parts
             or has_early_work,
             staged=staged,

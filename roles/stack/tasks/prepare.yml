@@ -96,6 +96,16 @@
     __stack_password_step: changed
   when: stack_plan.passwords is defined and stack_plan.work.deploys
 
+# Before the jobs and the new tasks, which may read every file of a folder.
+- name: Prepare | Remove the deleted files of mounted folders
+  monsterstack.swarm._mount_points:
+    volumes: "{{ stack_plan.work.prepare.mount_points.leaving }}"
+  loop: "{{ stack_plan.request.config.nodes.values() | list if stack_plan.work.prepare.mount_points.leaving else [] }}"
+  delegate_to: "{{ item }}"
+  vars:
+    __skip_unreachable: true
+  register: __stack_unmounted
+
 - name: Prepare | Run the jobs
   ansible.builtin.include_tasks: before.yml
   # With `when`, -v would print each skipped step with its environment values.

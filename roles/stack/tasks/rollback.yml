@@ -55,6 +55,14 @@
       retries: "{{ __stack_retries }}"
       delay: "{{ __stack_pause }}"
 
+    - name: Rollback | Remove the files that the bad release added to mounted folders
+      monsterstack.swarm._mount_points:
+        volumes: "{{ stack_plan.work.prepare.mount_points.added }}"
+      loop: "{{ stack_plan.request.config.nodes.values() | list if stack_plan.work.prepare.mount_points.added else [] }}"
+      delegate_to: "{{ item }}"
+      vars:
+        __skip_unreachable: true
+
     # nginx exits at its start while an upstream has no healthy task.
     - name: Rollback | Deploy all but the application's own proxy
       ansible.builtin.include_tasks: deploy_text.yml

@@ -104,6 +104,16 @@
         __stack_password_step: ended
       when: stack_plan.passwords is defined and stack_plan.work.deploys
 
+    # A task loses a config with its mount point, and a failed release may have left that task in place.
+    - name: Give the deleted files of mounted folders back to the old tasks
+      monsterstack.swarm._stack_workers:
+        stack: "{{ stack_plan.work.stack }}"
+        tasks: "{{ stack_plan.work.prepare.mount_points.tasks }}"
+      when:
+        - __stack_unmounted | default({}) is changed
+        - stack_plan is not failed and stack_plan.work.prepare.mount_points.tasks | length > 0
+        - stack_record.outcome.verdict | default('') != 'converged'
+
     - name: End the move of a database
       ansible.builtin.include_tasks: database_end.yml
       when:

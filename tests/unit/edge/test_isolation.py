@@ -252,3 +252,21 @@ def test_the_relay_gets_the_same_image_whether_or_not_the_edge_runs():
     first = isolation.with_running_image(edge, [], {edge.image: "sha256:1"}.get)
     assert first == isolation.with_running_image(edge, [pages], lambda _image: "") != edge
     assert isolation.with_running_image(edge, [], lambda _image: "") == edge
+
+
+@pytest.mark.parametrize(
+    ("networks", "wanted"),
+    [
+        ({"db": ["shop_default"]}, OWN),
+        ({"postgres-proxy": ["postgres", "shop_postgres-proxy"]}, OWN),
+        ({"web": ["behind-edge-shop", "shop_default"]}, OWN),
+        ({"web": ["edge", "shop_default"]}, SHARED),
+    ],
+    ids=["a database", "its proxy", "the service before its relay", "a service in edge"],
+)
+def test_without_a_record_only_a_service_in_the_shared_network_stays_there(networks, wanted):
+    services = {"web": routed("web"), "db": {"image": "app:1"}}
+    document = stack(**services, **{"postgres-proxy": {"image": "app:1", "networks": {"pg": None}}})
+    state = {name: {"image": "app:1", "replicas": 1, "stopped": False} for name in networks}
+    found = isolate(document, replace(NOTHING, running=state, networks=networks))
+    assert places(found.document)["web"] == wanted
