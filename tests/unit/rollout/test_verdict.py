@@ -769,7 +769,8 @@ ERRORS: dict[str, tuple[dict[str, Any], str | None]] = {
 def test_last_error_gives_the_engine_message_or_the_exit_code(
     failed: dict[str, Any], text: str
 ) -> None:
-    result = look([GOOD[0], failed | {"Slot": 2}], health=True)["web"]
+    server = {**service(), "Endpoint": {"Ports": [{"TargetPort": 80}]}}
+    result = look([GOOD[0], failed | {"Slot": 2}], services=[server])["web"]
     assert text in (result.last_error or "")
 
 
