@@ -20,6 +20,7 @@ action_groups:
     - _images_supply
     - _instance_openings
     - _job_absent
+    - _mount_points
     - _new_proxy_wait
     - _node_archive
     - _node_certificate
@@ -171,6 +172,8 @@ plugin_routing:
     _project_owners:
       action_plugin: monsterstack.swarm._print_failure
     _stack_hold:
+      action_plugin: monsterstack.swarm._print_failure
+    _mount_points:
       action_plugin: monsterstack.swarm._print_failure
     _stack_workers:
       action_plugin: monsterstack.swarm._print_failure

@@ -80,7 +80,7 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
         when=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
         **of_files,
     )
-    new |= {key: params[key] for key in ("jobs", "backup") if params.get(key)}
+    new |= {key: params[key] for key in ("jobs", "backup", "pages") if params.get(key)}
     new = history.placed(new, records, params.get("restores", 0))
     known = history.known_as(new, records)
     if known:

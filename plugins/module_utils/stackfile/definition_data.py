@@ -124,6 +124,9 @@ def lists_override(files: object) -> bool:
 
 def _with_defaults(written: Mapping[str, object]) -> Mapping[str, object]:
     """Add the keys that follow from `dialect` and `files`."""
+    # Read as a plain stack file, an application's Compose file would publish its ports.
+    if written.get("dialect") is None and lists_override(written.get("files")):
+        written = {**written, "dialect": COMPOSE}
     if written.get("dialect") != COMPOSE:
         return written
     defaults: dict[str, object] = dict(COMPOSE_DEFAULTS)

@@ -12,6 +12,7 @@ from typing import Any
 from urllib.parse import quote, unquote
 
 from ...module_utils.model.api import Api
+from ...module_utils.model.postgres_images import is_postgres
 from ...module_utils.model.references import image_name
 from ...module_utils.model.secret_names import is_password
 from ...module_utils.stackfile import go_templates, mounts, objects
@@ -88,7 +89,7 @@ def _prefixes(body: Api) -> Sequence[str]:
     if any(
         mounts.is_within(one, "/var/lib/postgresql") or (moved and mounts.is_within(moved, one))
         for one in targets
-    ) or (serves and re.fullmatch("postgres|postgis|pgvector|timescaledb", image)):
+    ) or (serves and is_postgres(image)):
         return ["POSTGRES"]
     is_mysql = "/var/lib/mysql" in targets or (serves and image in ("mariadb", "mysql"))
     return _MYSQL if is_mysql else []

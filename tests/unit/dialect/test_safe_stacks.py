@@ -281,3 +281,16 @@ def test_the_credentials_folder_is_rejected_as_a_context(project):
     write(project, {"secret_key": "hush", "registry_password": "hush"})
     with pytest.raises(ValueError, match="credentials_dir"):
         built(project, credentials_dir=".")
+
+
+@pytest.mark.parametrize(
+    ("keys", "is_compose"),
+    [
+        ({"files": ["../../compose.yml", "compose.server.yml"]}, True),
+        ({"files": ["../../compose.yml", "compose.server.yml"], "dialect": "swarm"}, False),
+        ({"files": ["compose.yml"]}, False),
+    ],
+)
+def test_an_application_from_init_stays_a_compose_stack_without_its_dialect(keys, is_compose):
+    definition = Definition.of(keys)
+    assert (definition.is_compose, bool(definition.backup_all)) == (is_compose, is_compose)
