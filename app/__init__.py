@@ -18,14 +18,21 @@ from . import runtime
 from .config import Config
 from .pictures import ALGORITHM, TYPES, Picture, Pictures, UnavailableError
 from .store import Store
-from .texts import TEXTS
+from .texts import TEXTS, best_language
 
 NOBODY = "John Doe"
 LONGEST_NAME = 64
+# The field takes far more than a name, so that a long paste gets a message. Escaped, this many
+# characters still fit into the 16 kB that the server reads of a request's head.
+LONGEST_INPUT = 1000
 SMALLEST, USUAL, LARGEST = 12, 80, 1024  # pixels
 SIZES = (20, 40, 80, 120)  # shown on the page, beside the large one
 LARGE = 400
 _ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
+# Control characters, halves of characters, and characters that turn the following text around.
+_CONTROLS = re.compile(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff\u202a-\u202e\u2066-\u2069]")
+# Copied text brings these invisible marks along. They mean something only inside a word.
+_MARKS = "\u00ad\u061c\u200b\u200e\u200f\u2060\ufeff"
 _CSS = Path(__file__).with_name("templates") / "style.css"
 
 
@@ -35,16 +42,29 @@ def monster_id(name: str, salt: bytes) -> str:
 
 
 def clean_name(text: str) -> str:
-    """A name as people mean it: composed characters, single spaces, nothing invisible."""
-    composed = unicodedata.normalize("NFC", text)
-    visible = "".join(c if unicodedata.category(c)[0] != "C" else " " for c in composed)
-    return " ".join(visible.split())
+    """A name as people mean it: composed characters, single spaces, no invisible word.
+
+    Joiners and other format characters stay, because emoji and many scripts are spelt with them.
+    """
+    words = _CONTROLS.sub(" ", unicodedata.normalize("NFC", text)).split()
+    visible = (word for word in words if any(unicodedata.category(c) != "Cf" for c in word))
+    return " ".join(word.strip(_MARKS) for word in visible)
+
+
+def _render(template: str, **values: object) -> str:
+    """A page in the visitor's language."""
+    language = best_language(request.accept_languages)
+    css = current_app.config["CSS"]
+    return render_template(template, css=css, t=TEXTS[language], language=language, **values)
 
 
 def _problem(status: int, title: str, detail: str) -> Response:
-    """An error as application/problem+json (RFC 9457)."""
+    """An error as a page for a browser, and otherwise as application/problem+json (RFC 9457)."""
+    headers = {"Vary": "Accept, Accept-Language"}
+    if request.accept_mimetypes["text/html"] > request.accept_mimetypes["application/json"]:
+        return Response(_render("error.html", status=status, detail=detail), status, headers)
     body = {"type": "about:blank", "title": title, "status": status, "detail": detail}
-    return Response(json.dumps(body), status, content_type="application/problem+json")
+    return Response(json.dumps(body), status, headers, content_type="application/problem+json")
 
 
 def _pictures() -> Pictures:
@@ -61,37 +81,39 @@ def _store() -> Store:
 
 def _index(config: Config) -> tuple[str, int]:
     """The page, and its status."""
-    language = request.accept_languages.best_match(list(TEXTS)) or "en"
-    text = TEXTS[language]
     given = clean_name(request.values.get("name", ""))
-    error = text["too_long"] if len(given) > LONGEST_NAME else None
-    name = NOBODY if error or not given else given
+    too_long = len(given) > LONGEST_NAME
+    name = NOBODY if too_long or not given else given
     who = monster_id(name, config.id_salt)
     picture: Picture | None
     try:
         picture = _pictures().get(who, LARGE, "png", runtime.request_id())
     except UnavailableError:
         picture = None
-    visits, recent = _store().visit(who if given and not error else None)
-    page = render_template(
+    # A cached picture does not show whether the other sizes, the downloads and the gallery work.
+    drawing = picture is not None and (
+        picture.layer == "backend" or _pictures().can_draw(runtime.request_id())
+    )
+    visits, recent = _store().visit(who if given and not too_long else None)
+    page = _render(
         "index.html",
-        css=current_app.config["CSS"],
-        t=text,
-        language=language,
-        error=error,
+        too_long=too_long,
         name=name,
-        given=given[: LONGEST_NAME * 2],
-        longest=LONGEST_NAME,
+        given=given[:LONGEST_INPUT],
+        longest=LONGEST_INPUT,
         who=who,
         large=LARGE,
         sizes=SIZES,
         kinds=TYPES,
         picture=picture,
+        drawing=drawing,
+        # The browser's next request may reach a replica that does not have the picture.
+        embedded=base64.b64encode(picture.data).decode() if picture and not drawing else None,
         visits=visits,
         recent=[other for other in recent if _ID.fullmatch(other)],
         config=config,
     )
-    return page, 400 if error else 200
+    return page, 400 if too_long else 200
 
 
 def _monster(file: str) -> Response:
@@ -146,7 +168,7 @@ def create_app(config: Config) -> Flask:
     digest = base64.b64encode(hashlib.sha256(css.encode()).digest()).decode()
     security = {
         "Content-Security-Policy": (
-            f"default-src 'none'; img-src 'self'; style-src 'sha256-{digest}'; "
+            f"default-src 'none'; img-src 'self' data:; style-src 'sha256-{digest}'; "
             "form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
         ),
         "X-Content-Type-Options": "nosniff",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import socket
 import threading
 import time
@@ -23,6 +24,7 @@ LIMIT = 16 * 1024 * 1024  # bytes of pictures in this process
 LARGEST = 1024 * 1024  # bytes of one picture that are still believed
 TIMEOUT = urllib3.Timeout(connect=0.3, read=1.0)
 PATIENCE = 2.0  # seconds to wait for another request that fetches the same picture
+RECHECK = 0.1  # seconds for which one check of the imagebackend serves all visitors
 
 TYPES = {"png": "image/png", "svg": "image/svg+xml", "webp": "image/webp"}
 
@@ -97,6 +99,8 @@ class Pictures:
         self._lru = Lru(LIMIT, TTL)
         self._flights: dict[str, Future[Picture]] = {}
         self._lock = threading.Lock()
+        self._draws = True
+        self._next_check = 0.0
         self._http = urllib3.HTTPConnectionPool(
             config.backend_host,
             config.backend_port,
@@ -115,6 +119,22 @@ class Pictures:
     def ping(self) -> None:
         """Have the imagebackend draw something; raises when it cannot."""
         self._ask(f"/{ALGORITHM}/monster/ping.png?size=12", "png", "ping")
+
+    def can_draw(self, request_id: str) -> bool:
+        """Whether the imagebackend draws at present. Only the request that checks it waits."""
+        with self._lock:
+            due = time.monotonic() >= self._next_check
+            if due:
+                self._next_check = math.inf
+        if due:
+            try:
+                self._draw("ping", 12, "png", request_id)
+                self._draws = True
+            except UnavailableError:
+                self._draws = False
+            finally:
+                self._next_check = time.monotonic() + RECHECK
+        return self._draws
 
     def get(self, name: str, size: int, kind: str, request_id: str) -> Picture:
         """The picture of an id (size in pixels, kind of TYPES); else UnavailableError."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import html
 import json
 from functools import lru_cache
 from pathlib import Path
@@ -32,15 +33,22 @@ _SHEET = """<!doctype html><html lang="en"><meta charset="utf-8"><title>100 mons
 <style>img {{ margin: 4px; background: #ece6fa; border-radius: 18%; }}</style>
 {}</html>"""
 
+_ERROR = """<!doctype html><html lang="en"><meta charset="utf-8"><title>{title}</title>
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<h1>{title}</h1><p>{detail}</p><p><a href="/">Go to the start page</a></p></html>"""
+
 
 class BadRequestError(ValueError):
     """A request that cannot be answered; the text is for the one who sent it."""
 
 
 def _problem(status: int, title: str, detail: str) -> Response:
-    """An error as application/problem+json (RFC 9457)."""
+    """An error as a page for a browser, and otherwise as application/problem+json (RFC 9457)."""
+    headers = {"Vary": "Accept"}
+    if request.accept_mimetypes["text/html"] > request.accept_mimetypes["application/json"]:
+        return Response(_ERROR.format(title=title, detail=html.escape(detail)), status, headers)
     body = {"type": "about:blank", "title": title, "status": status, "detail": detail}
-    return Response(json.dumps(body), status, content_type="application/problem+json")
+    return Response(json.dumps(body), status, headers, content_type="application/problem+json")
 
 
 @lru_cache(maxsize=256)

@@ -60,7 +60,7 @@ def test_without_redis_all_is_well_but_the_counter(
         page = client.get("/?name=Ada")
         assert time.perf_counter() - began < 2
         assert page.status_code == 200
-        assert "unknown just now" in page.text
+        assert "Redis is not working" in page.text
         assert "They cannot be shown right now." in page.text
         assert client.get("/monster/x.png").headers["X-Cache"] == "backend"
         assert client.get("/monster/x.png").headers["X-Cache"] == "lru"
@@ -81,7 +81,7 @@ def test_a_full_redis(redis: Redis, imagebackend: Service) -> None:
     redis.cli("config", "set", "maxmemory", "1")
     page = client.get("/?name=Ada")
     assert page.status_code == 200
-    assert "unknown just now" in page.text
+    assert "Redis is not working" in page.text
     assert client.get("/monster/full.png").headers["X-Cache"] == "backend"
     assert p99(client, "/monster/full-{}.png") < 0.1
     # What is there can still be read: the breaker stays closed.
@@ -244,6 +244,34 @@ def test_known_pictures_survive_the_imagebackend(redis: Redis) -> None:
     assert client.get("/monster/known.png").headers["X-Cache"] == "lru"
     assert client_of(env).get("/monster/known.png").headers["X-Cache"] == "redis"
     assert client.get("/monster/unknown.png").status_code == 503
+
+
+def test_a_cached_page_follows_the_state_of_the_imagebackend(redis: Redis) -> None:
+    with running("imagebackend") as backend:
+        client = client_of(environment(redis.port, backend.port))
+        assert "download=" in client.get("/?name=Ada").text
+    page = client.get("/?name=Ada").text
+    assert "(imagebackend) is not working" in page
+    assert "/monster/" not in page, "another replica may have none of these pictures"
+    assert "data:image/png;base64,iVBOR" in page
+    with running("imagebackend", port=backend.port):
+        wait_until(lambda: "download=" in client.get("/?name=Ada").text, "it is back", 5)
+
+
+def test_visitors_share_one_check_of_the_imagebackend(
+    redis: Redis, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("app.pictures.RECHECK", 60)
+    asked = []
+
+    def note(connection: socket.socket) -> None:
+        asked.append(connection.recv(4096, socket.MSG_PEEK))
+        http("200 OK", "image/png", PNG)(connection)
+
+    with server(note) as port:
+        client = client_of(environment(redis.port, port))
+        assert all("download=" in client.get("/").text for _ in range(10))
+    assert [b"/ping.png" in request for request in asked] == [False, True]
 
 
 def test_the_imagebackend_comes_back(redis: Redis) -> None:

@@ -148,6 +148,22 @@ def test_refused(client: FlaskClient, method: str, path: str, status: int) -> No
     assert ("Allow" in answer.headers) == (status == 405)
 
 
+@pytest.mark.parametrize(
+    ("accept", "kind"),
+    [
+        ("text/html,application/xml;q=0.9,*/*;q=0.8", "text/html"),
+        ("*/*", "application/problem+json"),
+        ("application/json", "application/problem+json"),
+        ("image/webp,image/*,*/*;q=0.8", "application/problem+json"),
+    ],
+)
+def test_an_error_is_a_page_only_for_a_browser(client: FlaskClient, accept: str, kind: str) -> None:
+    answer = client.get("/nothing", headers={"Accept": accept, "Accept-Language": "fr"})
+    assert (answer.status_code, answer.mimetype) == (404, kind)
+    assert ("pas de page" in answer.text) == (kind == "text/html")
+    assert "Accept" in answer.vary
+
+
 def test_a_name_that_is_too_long_is_said(client: FlaskClient) -> None:
     fits = client.post("/", data={"name": "ñ" * LONGEST_NAME})
     assert fits.status_code == 200
@@ -189,7 +205,18 @@ def test_security_headers(client: FlaskClient) -> None:
 
 @pytest.mark.parametrize(
     ("accept", "language"),
-    [("fr-CH,fr;q=0.9,en;q=0.8", "fr"), ("de,en;q=0.5", "en"), ("", "en"), ("ja", "en")],
+    [
+        ("fr-CH,fr;q=0.9,en;q=0.8", "fr"),
+        ("de,en;q=0.5", "en"),
+        ("", "en"),
+        ("ja", "en"),
+        ("en-GB,fr;q=0.5", "en"),
+        ("en;q=0.5,FR-ca", "fr"),
+        ("fr-CA,en", "fr"),
+        ("fr;q=0", "en"),
+        ("fr;q=0.5,*", "en"),
+        ("en;q=0,*", "fr"),
+    ],
 )
 def test_languages(client: FlaskClient, accept: str, language: str) -> None:
     answer = client.get("/", headers={"Accept-Language": accept})
