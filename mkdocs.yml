@@ -5,12 +5,21 @@ site_description: From bare Linux hosts to a highly available Docker Swarm, with
 site_dir: artifacts/site
 use_directory_urls: false
 exclude_docs: _tools/
-hooks: [docs/_tools/links.py]
+hooks: [docs/_tools/links.py, docs/_tools/search.py]
+plugins:
+  - search:
+      # Each word of a query is a prefix, so the "a" of "restore a file" would find "Architecture".
+      # As separators, such words drop out of the query.
+      separator: '[\s\-]+|\b(?:[Aa]n?|[Tt]he|[Hh]ow|[Ii][nst]?|[Mm]y|and|can|do|for|from|o[fnr]|to|with)(?=\s|$)'
 theme:
   name: material
   font: false  # no requests to other hosts
   features: [navigation.sections, navigation.footer, search.highlight]
   palette:
+    # The first two entries follow the system, and take their colours from the last two. A browser
+    # stores its entry's position for good, and may have stored the first or the second.
+    - {media: "(prefers-color-scheme)"}
+    - {media: "(prefers-color-scheme)"}
     - {media: "(prefers-color-scheme: light)", scheme: default}
     - {media: "(prefers-color-scheme: dark)", scheme: slate}
 markdown_extensions:
