@@ -21,7 +21,7 @@ from typing import Any
 from ...module_utils.engine import git_command
 from ...module_utils.images.build_contexts import ignore_file
 from ...module_utils.images.context_secrets import within
-from ...module_utils.images.dockerfile import may_read
+from ...module_utils.images.dockerfile import _instructions, may_read
 from ...module_utils.images.dockerignore import ignore_patterns, is_ignored
 from ...module_utils.model.api import Api
 from ...module_utils.model.findings import Finding, error, warning
@@ -104,6 +104,20 @@ class Build:
             if self._copies(os.path.relpath(file, self.context))
         )
 
+    @cached_property
+    def _declared(self) -> set[str]:
+        """The arguments that a bundler's step sees, or without one any step."""
+        steps = _variables_of_steps(self._recipe)
+        building = [names for step, names in steps if _BUILDS.search(_INSTALLS.sub("", step))]
+        return set[str]().union(*(building or (names for _step, names in steps)))
+
+    @cached_property
+    def _arguments(self) -> set[str]:
+        """The build's arguments that have a value and an effect."""
+        given = self.options.get("args") or {}
+        named = (name for name in given if given[name] and name in self._recipe)
+        return {name for name in named if name in self._declared or not self._inlines(name)}
+
     def _inlines(self, name: str) -> bool:
         """Return whether the build needs a variable. Its first word is the bundler's package."""
         package = rf'"[\w@/-]*{re.escape(name.partition("_")[0].lower())}[\w/-]*" *:'
@@ -127,6 +141,31 @@ class Build:
         sent = self._sent(named)
         top = root if self.context.is_relative_to(root) else self.context
         return dict(sent[path] for path in kept_from_git(sent, top))
+
+    def in_vault(self, named: Sequence[EnvFile], stored: Stored) -> dict[str, Format]:
+        """Return the formats of the files that the vault has, and that .dockerignore lets in."""
+        formats = {file.path: file.format for file in named}
+        found = {}
+        for path in (Path(os.path.normpath(stored.root / key)) for key in stored.texts):
+            if path.is_relative_to(self.context):
+                relative = path.relative_to(self.context).as_posix()
+                if not is_ignored(relative, self._patterns):
+                    found[relative] = (
+                        formats.get(path) or env_files.mounted_file(path, stored).format
+                    )
+        return found
+
+    def findings(
+        self, named: Sequence[EnvFile], stored: Stored, is_used: Callable[[str], bool]
+    ) -> Iterator[Finding]:
+        """Check the files with values, also those that this clone has only in the vault."""
+        left_out = self.left_out(named, stored.root)
+        for relative, kind in (self.in_vault(named, stored) | left_out).items():
+            is_missing = not ((self.context / relative).exists() or self._lists(relative))
+            if relative in left_out or (is_missing and kind is not Format.TEXT):
+                yield from self.check(relative, kind, stored, is_used)
+            elif not is_missing:
+                yield from self.check_sent(relative, kind, stored)
 
     def unread(self, named: Sequence[EnvFile]) -> list[str]:
         """Return the files that no stage reads. In the context, each edit would cause a build."""
@@ -193,16 +232,13 @@ class Build:
             built, is_opened = lacking, False
         text = f"git ignores it, so the image of {self.service} does not get it"
         listing = os.path.relpath(ignore_file(self.context, self._dockerfile))
-        choice = (
-            f"add the line `{relative}` to {listing} if {self.service} can do without, or "
-            f"`!{relative}` to build the file into the image."
-        )
+        choice = f"add the line `{relative}` to {listing} if {self.service} can do without."
         if lacking:
             names = ", ".join(lacking[:3]) + (" and more" if lacking[3:] else "")
             how = f"the values with `{'build.args' if built else 'env_file'}`"
             if built and built != lacking:  # an image's history shows its build's arguments
                 how = f"{', '.join(built)} with `build.args` and the others with `env_file`"
-            remedy = f"Pass {how}, or {choice}"
+            remedy = f"Pass {how}, or {choice}{self._argument_advice(built, relative)}"
             yield error(str(path), f"{text}, and the service would lack {names}", remedy, RULE)
         elif is_opened and not kind.has_variables:
             remedy = f"Read the secret from /run/secrets, or {choice}"
@@ -210,6 +246,41 @@ class Build:
         elif is_opened:
             text += "; its code names the file, and gets the values only as variables"
             yield warning(str(path), text, f"A{choice[1:]}", RULE)
+
+    def _argument_advice(self, names: Sequence[str], relative: str) -> str:
+        """Return what else the build needs to get these variables as arguments."""
+        if not names:
+            return ""
+        given, advice = self.options.get("args") or {}, ""
+        if unlisted := [name for name in names if name not in given]:
+            advice += f" An entry of `args` is `{unlisted[0]}: ${{{unlisted[0]}}}`."
+        if undeclared := [name for name in names if name not in self._declared]:
+            lines = ", ".join(f"`ARG {name}`" for name in undeclared)
+            advice += f" {self._dockerfile.name} needs {lines} above the RUN that builds."
+        if relative != ".env" or any(name in given and not given[name] for name in names):
+            advice += " `monsterstack env set` gives production the value of such an entry."
+        return advice
+
+    def check_sent(self, relative: str, kind: Format, stored: Stored) -> Iterator[Finding]:
+        """Report a file that the build gets from the disk, if production's copy is another."""
+        path = self.context / relative
+        if not (stored.has(path) and self._copies(relative)):
+            return
+        names = _differing(path, kind, stored)
+        built = [name for name in names if self._inlines(name) and name not in self._arguments]
+        advice = self._argument_advice(built, relative)
+        text = f"the image of {self.service} would get this clone's file, and not production's"
+        if not env_files.is_kept_from_git(path, stored.root):
+            if built:  # a file in git has no secrets, and the services get the vault's values
+                remedy = f"Pass the values with `build.args`.{advice}"
+                yield error(str(path), f"{text} {', '.join(built)}", remedy, RULE)
+        elif names and self._lists(relative):
+            listing = os.path.relpath(ignore_file(self.context, self._dockerfile))
+            remedy = f"Delete the line that begins with `!` and names it from {listing}."
+            if relative in self._image.sources:
+                remedy = f"Take it out of the COPY in {self._dockerfile.name}."
+            remedy += f" Pass what the build needs with `build.args`.{advice}"
+            yield error(str(path), f"{text} copy in the vault", remedy, RULE)
 
     def _may_run_with(self, relative: str) -> bool:
         """Return whether more than a bundler may read a file.
@@ -233,7 +304,6 @@ class Build:
 
     def _lacking(self, path: Path, kind: Format, stored: Stored) -> list[str]:
         """Return a file's variables that the service gets in no other way."""
-        arguments = self.options.get("args") or {}
         environment = pairs(self.body.get("environment"))
         values: Mapping[str, str | None] = {}
         with suppress(OSError, ValueError):  # an application cannot read such a file either
@@ -241,7 +311,7 @@ class Build:
         return [
             name
             for name, value in values.items()
-            if value and name not in arguments and not name.startswith("COMPOSE_")
+            if value and name not in self._arguments and not name.startswith("COMPOSE_")
             if name not in environment or self._inlines(name)
         ]
 
@@ -250,6 +320,31 @@ def _names(code: str, relative: str) -> bool:
     """Return whether code names a file. A secret's own path in a container begins with /run/."""
     mention = rf"""(?<=["'=/ ])(?<!/run/)(?<!/run/secrets/){re.escape(relative)}(?![\w.-])"""
     return bool(re.search(mention, code))
+
+
+def _variables_of_steps(recipe: str) -> list[tuple[str, set[str]]]:
+    """Return each RUN with the names that ARG has given its stage by then."""
+    stages: dict[str, set[str]] = {}
+    names: set[str] = set()  # an ARG above the first FROM reaches no step
+    steps = []
+    for word, rest in _instructions(recipe):
+        parts = [part for part in rest.lower().split() if not part.startswith("--")]
+        if word == "FROM" and parts:
+            names = stages[parts[2] if parts[2:] else ""] = set(stages.get(parts[0], ()))
+        elif word == "ARG":
+            names.update(re.findall(r"(?<!\S)\w+", rest))
+        elif word == "RUN":
+            steps.append((" ".join(re.findall(r"[^\s\"',\[\]]+", rest)), set(names)))
+    return steps
+
+
+def _differing(path: Path, kind: Format, stored: Stored) -> list[str]:
+    """Return the variables that the disk and the vault do not have alike, or the file's name."""
+    own, live = head_of(path, SECRET_LIMIT), stored.read(path)
+    with suppress(ValueError):
+        if kind.has_variables:
+            return env_text.differing_names(own.decode("utf-8-sig"), live.decode("utf-8-sig"), kind)
+    return [] if own == live else [path.name]
 
 
 def _is_env_file(path: Path) -> bool:
@@ -370,6 +465,5 @@ def guarded(
             left_out = build.left_out(named, stored.root)
             if withheld := {*left_out, *build.unread(named)}:
                 result[service] = {**options, "withheld": sorted(withheld)}
-            for relative, kind in left_out.items():
-                findings += build.check(relative, kind, stored, is_used)
+            findings += build.findings(named, stored, is_used)
     return result, findings

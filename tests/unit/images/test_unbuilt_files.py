@@ -7,7 +7,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.images.resoluti
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition_data import (
     Definition,
 )
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import on_server
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import (
+    on_server,
+    unbuilt_files,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
 from tests.unit.dialect.test_safe_stacks import describe
 from tests.unit.stackfile.test_stack_folders import write
@@ -125,6 +128,55 @@ def test_only_a_bundlers_variables_go_into_the_arguments(tmp_path, last, lacking
     (found,) = (remark for remark in remarks if remark.rule == "env-built")
     assert found.problem.endswith(f"would lack {lacking}")
     assert found.remedy.startswith(f"Pass {remedy}")
+
+
+ARGUMENT = {"VITE_API": "${VITE_API}"}
+RUNS = "RUN npm run build"
+OWN, OTHER = "VITE_API=/api", "VITE_API=/live"
+LISTED = {".dockerignore": "!.env"}
+# Each row: the Dockerfile's last lines, files, `args`, the vault's .env, and a part of the remedy.
+BUILT = {
+    "an argument": (f"ARG VITE_API\n{RUNS}", {}, ARGUMENT, OTHER, None),
+    "from a base stage": (f"FROM a AS b\nARG VITE_API\nFROM b\n{RUNS}", {}, ARGUMENT, OTHER, None),
+    "without ARG": (RUNS, {}, ARGUMENT, OTHER, "needs `ARG VITE_API`"),
+    "ARG too late": (f"{RUNS}\nARG VITE_API", {}, ARGUMENT, OTHER, "needs `ARG VITE_API`"),
+    "ARG in another stage": (
+        f"ARG VITE_API\nFROM a\n{RUNS}",
+        {},
+        ARGUMENT,
+        OTHER,
+        "`ARG VITE_API`",
+    ),
+    "an empty argument": (f"ARG VITE_API\n{RUNS}", {}, {"VITE_API": ""}, OTHER, "env set"),
+    "only in the vault": (RUNS, {".env": None}, {}, OTHER, "`VITE_API: ${VITE_API}`"),
+    "listed, and equal": (RUNS, LISTED, {}, OWN, None),
+    "listed, and different": (RUNS, LISTED, {}, OTHER, "Delete the line"),
+    "listed, with other secrets": (RUNS, LISTED, {}, f"{OWN}\nKEY=live", "Delete the line"),
+    "listed, and missing": (RUNS, LISTED | {".env": None}, {}, OWN, "Delete the line"),
+    "copied by name": (f"COPY .env .\n{RUNS}", {}, {}, OTHER, "out of the COPY"),
+    "in git, and different": (RUNS, {".gitignore": ""}, {}, OTHER, "`build.args`"),
+    "in git, and passed": (f"ARG VITE_API\n{RUNS}", {".gitignore": ""}, ARGUMENT, OTHER, None),
+    "in git, with other secrets": (RUNS, {".gitignore": ""}, {}, f"{OWN}\nKEY=live", None),
+}
+
+
+@pytest.mark.parametrize(("steps", "files", "args", "vault", "remedy"), BUILT.values(), ids=BUILT)
+def test_a_build_gets_productions_values_or_is_rejected(
+    tmp_path, steps, files, args, vault, remedy
+):
+    services = {"web": {"build": {"context": ".", "args": args}, **PASSED}}
+    files = FILES | bundled(steps) | files | {"compose.yml": yaml.safe_dump({"services": services})}
+    write(tmp_path, {name: text for name, text in files.items() if text is not None})
+    home = tmp_path / "stacks/shop"
+    home.mkdir(parents=True)
+    stored, definition = Stored.of(home, {".env": vault}), {"files": ["../../compose.yml"]}
+    plain = on_server.read(home, Definition(dialect="compose", **definition), {}, "shop", stored)
+    build = {**plain.read.builds["web"], "context": "."}
+    given = plain.read.document["services"], plain.env_files, plain.uses
+    found = unbuilt_files.guarded({"web": build}, stored, *given)[1]
+    assert [remedy in one.remedy for one in found] == ([True] if remedy else []), found
+    assert "!.env" not in str(found)
+    assert build["args"] != {"VITE_API": "/api"}
 
 
 def test_a_template_builds_without_an_ignored_dotenv(tmp_path):
