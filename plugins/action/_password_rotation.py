@@ -7,8 +7,10 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ..module_utils.model.check_names import rejections
 from ..plugin_utils.env import password_rotation, stack_vault
 from ..plugin_utils.output import printing
+from ..plugin_utils.preflight import stale_clone
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.release import further_run
 from ..plugin_utils.release.database_passwords import CHANGE
@@ -28,6 +30,9 @@ class ActionModule(_env_files.ActionModule):
         if not context.values["__stack_running"].get("current"):
             text = f"{stack} has no good release. Set its first passwords with `env set`."
             return printing.refuse(self, text)
+        # The release would be rejected only after the vault has changed.
+        if stale := list(filter(None, stale_clone.findings(self._display, context, True))):
+            return printing.refuse(self, rejections(stale_clone.CHECK, stale))
         try:
             self._open(variables)
             with stack_vault.locked(self._vault.stored.root):

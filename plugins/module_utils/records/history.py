@@ -28,9 +28,11 @@ from .stored import FORMAT, Record, current_record
 INCIDENTAL = (
     *("number", "when", "who", "commit", "compose", "undo", "retired"),
     *("given_sha256", "format", "source", "variables", "restores", "files_sha256"),
+    *("code_work", "files_work", "revision"),
 )
 # These keys describe the stack's files and jobs. A release that does not read the files keeps them.
-OF_FILES = ("commit", "files_sha256", "job_images")
+OF_CHECKOUT = ("commit", "files_sha256", "code_work", "files_work")
+OF_FILES = (*OF_CHECKOUT, "job_images")
 ROUTE_FAULTS = "route_faults"
 SUMMARY = (
     *("number", "tag", "when", "who", "verdict", "images", "replicas"),
@@ -382,7 +384,7 @@ def placed(record: Record, records: Sequence[Record], restores: int = 0) -> Reco
     same_tag = next((one for one in candidates if one["tag"] == record["tag"]), {})
     source = Source.of(earlier if restores or "source" in record else same_tag)
     return {
-        **{key: value for key, value in record.items() if key not in ("commit", "files_sha256")},
+        **{key: value for key, value in record.items() if key not in OF_CHECKOUT},
         **({"source": encode(source)} if source != Source() or "commit" in earlier else {}),
         **{key: earlier[key] for key in OF_FILES if key in earlier},
         **({"restores": restores} if restores else {}),

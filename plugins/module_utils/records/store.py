@@ -81,6 +81,9 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
         **of_files,
     )
     new |= {key: params[key] for key in ("jobs", "backup") if params.get(key)}
+    # A rollback keeps the vault's revision, so that an older clone stays rejected.
+    if revision := params.get("revision", good.get("revision")):
+        new["revision"] = revision
     new = history.placed(new, records, params.get("restores", 0))
     known = history.known_as(new, records)
     if known:

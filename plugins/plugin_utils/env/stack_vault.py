@@ -15,7 +15,7 @@ from ...module_utils.stackfile.definition import inventory_variable
 from ..output import printing
 from ..stackfile import env_files
 from ..stackfile.env_files import NOTES, PART, EnvFile, Notes, Stored
-from . import encrypted_files, local_edits
+from . import encrypted_files, local_edits, revisions
 from .local_edits import Edits, LocalFiles
 
 
@@ -37,6 +37,12 @@ class StackVault:
     @property
     def path(self) -> Path:
         return env_files.vault_path(self.inventory, self.stack)
+
+    @property
+    def _written(self) -> dict[str, str]:
+        """The texts that the file itself has."""
+        elsewhere = {*self.stored.derived, *self.stored.borrowed}
+        return {key: text for key, text in self.stored.texts.items() if key not in elsewhere}
 
     def local_files(self) -> LocalFiles:
         files = () if self.is_instance else self.files
@@ -71,12 +77,15 @@ class StackVault:
                 names = [*separate.get(key, ()), *(ignored or {}).get(key, ())]
                 separate[key] = [name for name in names if name in on_disk.get(key, ())]
         separate = {key: sorted(set(names)) for key, names in separate.items() if names}
+        notes = replace(stored.notes, removed=sorted(removed))
+        if after.texts != self._written:
+            notes = revisions.raised(notes, after.texts, (self._written, stored.notes))
         if self.is_instance:
-            return replace(after, notes=Notes(removed=sorted(removed)))
+            return replace(after, notes=replace(notes, separate={}, partial=[]))
         begun = {key for key in texts if not stored.is_file(stored.root / key)}
         seen = {key for key in (*texts, *(ignored or ())) if os.path.isfile(stored.root / key)}
         partial = sorted({*stored.notes.partial, *begun} - seen)
-        return replace(after, notes=Notes(separate, sorted(removed), partial))
+        return replace(after, notes=replace(notes, separate=separate, partial=partial))
 
     def store(self, texts: Mapping[str, str], ignored: Edits | None = None) -> Stored:
         """Write what `changed` returns, and return it. No env file on the disk changes."""
@@ -111,12 +120,9 @@ class StackVault:
 
     def _encrypted(self, after: Stored) -> str:
         encrypted_files.check_place(self.path)
-        stored = self.stored
         content = encrypted_files.read(self.path, self.project, may_be_plain=True)
         variable = inventory_variable(self.stack, PART)
-        elsewhere = {*stored.derived, *stored.borrowed}
-        known = {key: text for key, text in stored.texts.items() if key not in elsewhere}
-        if dict(content.get(variable) or {}) != known:
+        if dict(content.get(variable) or {}) != self._written:
             raise ValueError(
                 f"{variable}: {self.path} has just changed, or another file of the inventory "
                 "overrides it. Run this again, or make the change in that other file."

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Ask whether production gets the edits of the env files on the disk."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -11,17 +11,19 @@ from ansible.errors import AnsibleOptionsError
 from ansible.parsing.dataloader import DataLoader
 from ansible.utils.display import Display
 
+from ...module_utils.model.codec import encode
 from ...module_utils.model.findings import Finding
 from ...module_utils.model.run import flag
-from ..env import local_edits, stack_vault
+from ..env import local_edits, revisions, stack_vault
 from ..env.changes import UnreachedError
 from ..env.local_edits import RULE, Edits
 from ..env.stack_vault import StackVault
 from ..output import printing, questions
 from ..output.advice import env_options
 from ..release.stack_inputs import as_data
-from ..release.stack_reader import stored_files
+from ..release.stack_reader import of_inventory, stored_files
 from ..release.stack_values import StackValues
+from ..stackfile.env_files import NOTES, PART, Notes, Stored
 from .context import Context, Stacks
 from .skip_checks import is_return, skip_checks
 
@@ -35,8 +37,24 @@ RELEASES = ("", "rolling_update")
 def settled(display: Display, context: Context) -> tuple[Stacks, list[Finding]]:
     """Return the run's stacks after the answers, and the errors of the edits without one.
 
-    A lint gets these errors as remarks. Raises what Context.resolve raises.
+    A lint gets these errors as remarks. A stack whose vault file has a revision gets the key
+    `revision`, for its record. Raises what Context.resolve raises.
     """
+    stacks, errors = _answered(display, context)
+    for name, inputs in stacks.items():
+        if (revision := revisions.of(*vault_content(context, name))).number:
+            inputs["revision"] = encode(revision)
+    return stacks, errors
+
+
+def vault_content(context: Context, stack: str) -> tuple[Mapping[str, str], Notes]:
+    """Return the texts and the notes of a stack's own vault file, with this run's changes."""
+    given = of_inventory(context.values.templar, stack, (PART, NOTES))[0]
+    stored = Stored.of(context.run.here, given.get(PART), given.get(NOTES))
+    return stored.texts, stored.notes
+
+
+def _answered(display: Display, context: Context) -> tuple[Stacks, list[Finding]]:
     stacks, values = context.resolve(), context.values
     lints = flag(values, "preflight_lint") or values.get("release_do") == "lint"
     if not (lints or _releases_files(context)):

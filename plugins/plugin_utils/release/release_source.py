@@ -1,11 +1,16 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The commit and the changed variables that a release's record gets from the controller."""
+"""The checkout, the vault's revision and the changed variables that a release's record gets."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 
+from ...module_utils.engine.git_command import GitError
+from ...module_utils.images.build_contexts import ignore_file
+from ...module_utils.images.dockerignore import ignore_patterns, is_ignored
 from ...module_utils.images.resolution import changed_sources
 from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.model.api import Api
@@ -15,6 +20,7 @@ from ...module_utils.release import changes
 from ...module_utils.release.comparison import Comparison
 from ...module_utils.release.config import StackConfig
 from ..runtime import git
+from ..runtime.released_work import Clone
 from . import source_hashes
 
 SUBJECT_LENGTH = 100
@@ -28,7 +34,12 @@ def record_options(
     if names := changes.changed_variables(comparison.plan):
         options["variables"] = names
     inputs = variables.get("preflight_inputs", {}).get("stacks", {}).get(config.name)
-    if not inputs or config.values_only:
+    if not inputs:
+        return options
+    if not config.recorded:
+        options["revision"] = inputs.get("revision", {})
+        options |= _work("files_work", inputs, _value_paths(inputs, variables))
+    if config.values_only:
         return options
     source = checked_out(inputs["folder"]) or Source()
     if source.commit:
@@ -41,7 +52,48 @@ def record_options(
         if "built_from" in inputs:
             source = checked_out(inputs["built_from"]) or Source()
         options["source"] = encode(replace(source, sha256=source_hashes.of_builds(inputs)))
+    if not config.recorded:
+        is_built = "source" in options and "promoted_source" not in inputs
+        options |= _work("code_work", inputs, builds=inputs["build"].values() if is_built else ())
     return options
+
+
+def _value_paths(inputs: Mapping[str, Any], variables: Mapping[str, Any]) -> list[Path]:
+    """Return the stack's files and the inventory, which a release of only the values reads too."""
+    paths = [Path(inputs["folder"], name) for name in inputs["read_files"]]
+    for source in map(Path, variables.get("ansible_inventory_sources") or ()):
+        beside = [source.parent / name for name in ("group_vars", "host_vars")]
+        paths += [source] if source.is_dir() else [source, *beside]
+    return [path.resolve() for path in paths]
+
+
+def _work(
+    key: str, inputs: Mapping[str, Any], paths: Sequence[Path] = (), builds: Iterable[Api] = ()
+) -> dict[str, Any]:
+    """Return the option `key` with the checkout's work on these paths or builds, if git has it."""
+    contexts = [(Path(inputs["folder"], "../..", one["context"]).resolve(), one) for one in builds]
+
+    def counts(file: Path) -> bool:
+        is_read = any(file.is_relative_to(path) for path in paths)
+        return is_read or any(_is_sent(file, *context) for context in contexts)
+
+    with suppress(GitError, OSError, ValueError):
+        work = Clone.of(inputs["folder"], "revision" in inputs).work(counts, paths)
+        return {key: encode(work)}
+    return {}
+
+
+def _is_sent(file: Path, context: Path, build: Api) -> bool:
+    """Return whether a build gets a file, which may be deleted. Raises OSError and ValueError."""
+    dockerfile = context / (build.get("dockerfile") or "Dockerfile")
+    if file == dockerfile.resolve():
+        return True
+    withheld = (context / name for name in build.get("withheld", ()))
+    if not file.is_relative_to(context) or any(map(file.is_relative_to, withheld)):
+        return False
+    listing = ignore_file(context, dockerfile)
+    text = listing.read_text("utf-8-sig", "replace") if listing.is_file() else ""
+    return not is_ignored(file.relative_to(context).as_posix(), ignore_patterns(text))
 
 
 def checked_out(stack_folder: str) -> Source | None:

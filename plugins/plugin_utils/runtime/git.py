@@ -23,10 +23,25 @@ class Relation(Enum):
 
 def has_commits(folder: str | Path) -> bool:
     """Return whether a folder is in a repository with a commit. Raises GitError."""
-    real = Path(folder).resolve()
-    if not any((above / ".git").exists() for above in (real, *real.parents)):
+    if not _is_in_repository(folder):
         return False
     return bool(output(folder, "rev-list", "--max-count=1", "--ignore-missing", "HEAD", "--"))
+
+
+def _is_in_repository(folder: str | Path) -> bool:
+    real = Path(folder).resolve()
+    return any((above / ".git").exists() for above in (real, *real.parents))
+
+
+def is_outside(stack_folder: str) -> bool:
+    """Return whether a stack's files are in no repository."""
+    return not _is_in_repository(_project(stack_folder))
+
+
+def top_of(stack_folder: str) -> Path:
+    """Return the top folder of a stack's checkout. Raises GitError."""
+    listed = output(_project(stack_folder), "rev-parse", "--show-toplevel")
+    return Path(os.fsdecode(listed).removesuffix("\n"))
 
 
 def is_shallow(folder: str | Path) -> bool:
@@ -75,29 +90,24 @@ def relation(stack_folder: str, commit: str) -> Relation:
         return Relation.HAS
     if base == own:
         return Relation.LACKS
-    if text(folder, "rev-parse", "--verify", f"{commit}^{{commit}}") and _is_rewritten(
-        folder, commit
-    ):
+    if has_commit(folder, commit) and _is_rewritten(folder, commit):
         return Relation.HAS
-    return Relation.LACKS if base or not is_shallow(folder) else Relation.UNKNOWN
+    if not base:
+        return Relation.UNKNOWN if is_shallow(folder) else Relation.LACKS
+    # After a squash, merging the commit changes no file. A conflict proves nothing.
+    if not (merged := text(folder, "merge-tree", "--write-tree", "HEAD", commit)):
+        return Relation.UNKNOWN
+    return Relation.HAS if merged == text(folder, "rev-parse", "HEAD^{tree}") else Relation.LACKS
 
 
 def _is_rewritten(folder: str, commit: str) -> bool:
     """Return whether HEAD has a successor of a commit that is not among its ancestors."""
-    if not text(folder, "for-each-ref", f"--contains={commit}"):
-        return True
-    # The remote branch keeps an amended commit until the next push.
+    # A branch on which a commit was amended remembers that commit.
     branch = text(folder, "symbolic-ref", "--quiet", "HEAD")
     if branch and commit in text(folder, "rev-list", "--walk-reflogs", branch).split():
         return True
-    if (
-        text(folder, "rev-list", "--count", "--cherry-pick", "--right-only", f"HEAD...{commit}")
-        == "0"
-    ):
-        return True
-    # After a squash, merging the commit changes no file.
-    merged = text(folder, "merge-tree", "--write-tree", "HEAD", commit)
-    return merged == text(folder, "rev-parse", "HEAD^{tree}")
+    words = ("rev-list", "--count", "--cherry-pick", "--right-only", f"HEAD...{commit}")
+    return text(folder, *words) == "0"
 
 
 def has_commit(folder: str | Path, commit: str) -> bool:

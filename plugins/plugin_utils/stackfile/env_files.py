@@ -44,12 +44,16 @@ class Notes:
 
     `separate` has, by file, the variables that a copy on a disk may have with another value.
     `removed` are the variables that a user has taken out on purpose. The `partial` files were begun
-    in a clone that lacked them, so another clone may have the rest.
+    in a clone that lacked them, so another clone may have the rest. The other fields belong to
+    env/revisions.py.
     """
 
     separate: dict[str, list[str]] = field(default_factory=dict)
     removed: list[str] = field(default_factory=list)
     partial: list[str] = field(default_factory=list)
+    revision: int = 0
+    salt: str = ""
+    lineage: list[str] = field(default_factory=list)
 
     @classmethod
     def of(cls, given: object) -> Self:
@@ -59,6 +63,9 @@ class Notes:
             {str(key): list(map(str, as_list(names))) for key, names in separate},
             list(map(str, as_list(notes.get("removed")))),
             list(map(str, as_list(notes.get("partial")))),
+            int(number) if isinstance(number := notes.get("revision"), int) else 0,
+            str(notes.get("salt") or ""),
+            list(map(str, as_list(notes.get("lineage")))),
         )
 
 

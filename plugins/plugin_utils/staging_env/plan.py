@@ -5,6 +5,7 @@
 import os
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import asdict
 from pathlib import Path
 
 from ...module_utils.model.findings import Finding, warning
@@ -12,7 +13,7 @@ from ...module_utils.preflight.stacks import Listed
 from ...module_utils.stackfile.definition import FILE, inventory_variable
 from ..applications.model import Application
 from ..applications.unbuilt_files import built_files
-from ..env import encrypted_files, instance_files
+from ..env import encrypted_files, instance_files, revisions
 from ..env.derived_values import Origin
 from ..env.instance_files import Production
 from ..scaffold import project
@@ -50,6 +51,10 @@ def plan(
 
     path = os.path.relpath(file, home.root)
     content[variable] = encrypted_files.literal({**own.texts, **texts})
+    noted = inventory_variable(name, env_files.NOTES)
+    notes = env_files.Notes.of(content.get(noted))
+    notes = revisions.raised(notes, content[variable], (own.texts, notes))
+    content[noted] = encrypted_files.literal(asdict(notes))
     vault = File(lambda: encrypted_files.encrypted(content).encode(), 0o600)
     replaced = {path: vault} if texts and file.exists() else {}
     if not listed:

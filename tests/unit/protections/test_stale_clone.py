@@ -1,9 +1,13 @@
 """A release from a clone that lacks the running release's commit."""
 
+import json
+from dataclasses import asdict
+
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.git_command import GitError
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime import git
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Notes
 from tests.unit.function_stand_ins import RECORD
 from tests.unit.protections.test_older_checkout import AFTER, BEFORE, Checkout
 from tests.unit.release import test_recordings as recordings
@@ -109,3 +113,36 @@ def test_a_release_without_git_warns_that_it_could_not_check(tmp_path, monkeypat
     done = deploy(tmp_path, monkeypatch)
     assert done.code == 0, done.output
     assert "without a full git clone" in done.output
+
+
+def deploy_values(folder, monkeypatch, running, *words):
+    """Release from a vault file at revision 2."""
+    notes = Notes(revision=2, salt="salt", lineage=["of-1"])
+    current = {**recordings.RUNNING["current"], "revision": running}
+    monkeypatch.setitem(recordings.RUNNING, "current", current)
+    given = json.dumps({"shop_env_files": {}, "shop_env_notes": asdict(notes)})
+    return recordings.release(folder, *recordings.UPDATE, "-e", given, *words)
+
+
+def test_an_older_vault_file_is_rejected_even_in_a_pipeline(tmp_path, monkeypatch):
+    running = {"number": 3, "digest": "of-3"}
+    done = deploy_values(tmp_path, monkeypatch, running, "-e", "pipeline_number=5")
+    assert done.code == 2, done.output
+    assert "00-env-shop.yml: it is older than the running revision 3" in done.output
+
+
+@pytest.mark.extended
+def test_a_later_vault_file_is_released_and_recorded(tmp_path, monkeypatch):
+    done = deploy_values(tmp_path, monkeypatch, {"number": 1, "digest": "of-1"})
+    assert done.code == 0, done.output
+    (recorded,) = done.of(RECORD)
+    assert recorded["args"]["revision"]["number"] == 2
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(("words", "code"), [((), 2), (("-e", "pipeline_number=5"), 0)])
+def test_only_a_pipeline_passes_where_git_cannot_tell(tmp_path, monkeypatch, words, code):
+    commit = Checkout(tmp_path).commit({}, BEFORE)
+    (tmp_path / ".git/shallow").write_text(f"{commit}\n")
+    done = deploy(tmp_path, monkeypatch, *words)
+    assert (done.code, "this clone is shallow" in done.output) == (code, True), done.output

@@ -133,9 +133,9 @@ def test_a_subject_stays_one_line_of_text_and_a_new_file_is_an_edit(project):
 
 
 def test_a_release_of_values_or_of_older_builds_does_not_claim_the_checkout(project, monkeypatch):
-    assert options(project, values_only=True) == {}
+    assert options(project, values_only=True).keys() == {"revision", "files_work"}
     monkeypatch.setattr(release_source, "changed_sources", lambda *_args: ["web"])
-    assert list(options(project)) == ["commit", "files_sha256"]
+    assert "source" not in options(project)
 
 
 def test_variables_are_recorded_by_name_only(project):
