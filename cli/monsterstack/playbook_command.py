@@ -8,6 +8,8 @@ from typing import Any
 
 import click
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env import conflicts
+
 from . import access, playbook
 from .collection import PROGRAM, Invocation, Subcommand, is_flag, option_name, reworded
 from .completion import complete_replicas, complete_value
@@ -72,7 +74,13 @@ class PlaybookCommand(DocumentedCommand):
         playbook.run(confirmed(request, project, params["yes"]), project)
 
 
-def project_with_inventory(given: access.Access) -> Project:
+def vault_conflicts(project: Project, given: access.Access) -> list[Path]:
+    """Return the inventory's vault files in which git has left a conflict."""
+    typed = [Path(path).expanduser().absolute() for path in given.values("-i")]
+    return conflicts.find(typed or project.paths("inventory", ","))
+
+
+def project_with_inventory(given: access.Access, merges: bool = False) -> Project:
     project = Project.find()
     if not (project.setting("inventory") or given.values("-i")):
         raise click.ClickException(
@@ -81,6 +89,8 @@ def project_with_inventory(given: access.Access) -> Project:
         )
     if not given.has_vault_password:
         project.check_vault_password()
+    if not merges and (found := vault_conflicts(project, given)):
+        raise click.ClickException(conflicts.rejection(found))
     return project
 
 

@@ -19,6 +19,7 @@ from ..plugin_utils.env import encrypted_files, local_edits, stack_vault
 from ..plugin_utils.env.changes import Ask, Change, Texts, UnreachedError, Values
 from ..plugin_utils.env.local_edits import Edits, describe
 from ..plugin_utils.env.request import SOCKET_VARIABLE, Operation, Request, Response
+from ..plugin_utils.env.vault_merge import VaultMerge
 from ..plugin_utils.output.advice import as_typed, env_options
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.release.stack_values import StackValues
@@ -52,9 +53,14 @@ class ActionModule(ControllerAction):
             may_ask = request.can_answer and not self._task.check_mode
             self._ask: Ask = cache(partial(_ask, stream, may_ask))
             try:
-                self._open({**variables, "playbook_dir": str(COLLECTION / "playbooks")})
-                with stack_vault.locked(self._vault.stored.root):
-                    response = self._respond(request)
+                if request.operation == Operation.MERGE:
+                    merge = VaultMerge(request, self._ask if may_ask else None)
+                    with stack_vault.locked(Path.cwd()):
+                        response = merge.respond(bool(self._task.check_mode))
+                else:
+                    self._open({**variables, "playbook_dir": str(COLLECTION / "playbooks")})
+                    with stack_vault.locked(self._vault.stored.root):
+                        response = self._respond(request)
             except OSError as problem:
                 named = problem.filename and f"{problem.filename}: {problem.strerror}."
                 response = Response(error=named or str(problem))

@@ -23,6 +23,7 @@ from ansible.errors import AnsibleOptionsError
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils import _compat
+from ..plugin_utils.env import conflicts
 from ..plugin_utils.runtime.forks import load_once
 
 
@@ -40,6 +41,8 @@ class LookupModule(LookupBase):
             raise AnsibleOptionsError(
                 f"--skip-tags {tag} skips preflight, which all other tasks need. Remove it."
             )
+        if found := conflicts.find(_compat.cli_option("inventory") or ()):
+            raise AnsibleOptionsError(conflicts.rejection(found))
         # This lookup runs first, before Ansible forks.
         load_once()
         return ["all:localhost" if _compat.cli_option("subset") else "localhost"]

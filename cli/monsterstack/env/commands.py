@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env import conflicts
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.request import (
     Operation,
     Request,
@@ -21,7 +22,7 @@ from .. import access
 from ..collection import all_variables
 from ..completion import complete_name
 from ..help_page import ANSIBLE_OPTIONS, DocumentedCommand, description_of
-from ..playbook_command import project_with_inventory
+from ..playbook_command import project_with_inventory, vault_conflicts
 from ..request import validate
 
 if TYPE_CHECKING:
@@ -34,7 +35,7 @@ SEVERAL = "Enter alone skips a name. A new password also goes into the URLs that
 MOST_BYTES = 2**20
 
 
-def _exchange(params: Mapping[str, Any]) -> Exchange:
+def _exchange(params: Mapping[str, Any], merges: bool = False) -> Exchange:
     from .exchange import Exchange
 
     given, stacks = access.Access.parse(params), list(dict.fromkeys(params["stack"]))
@@ -42,12 +43,13 @@ def _exchange(params: Mapping[str, Any]) -> Exchange:
         raise click.UsageError("Name one stack with --stack.")
     for stack in stacks:
         validate({"stack": stack}, all_variables())
-    project = project_with_inventory(given)
+    project = project_with_inventory(given, merges)
     return Exchange(project, given, next(iter(stacks), ""), params.get("dry_run", False))
 
 
 def _request(operation: Operation, params: Mapping[str, Any], **more: Any) -> Request:
-    return Request(operation, params["file"] or "", os.getcwd(), can_answer=_has_terminal(), **more)
+    file = params.get("file") or ""
+    return Request(operation, file, os.getcwd(), can_answer=_has_terminal(), **more)
 
 
 def _has_terminal() -> bool:
@@ -159,6 +161,25 @@ def ignore_values(**params: Any) -> None:
     _send_names(Operation.IGNORE, params)
 
 
+def merge_values(**params: Any) -> None:
+    """Resolves git's conflict in a stack's vault file, by the variables' names.
+
+    It keeps the changes of both sides, and asks only where both have changed the same value.
+    """
+    if not set(params["ours"]).isdisjoint(params["theirs"]):
+        raise click.UsageError("Give each name to only one of --ours and --theirs.")
+    exchange = _exchange(params, merges=True)
+    found = vault_conflicts(exchange.project, exchange.access)
+    stacks = {path: stack for path in found if (stack := conflicts.stack_of(path))}
+    if files := [str(path) for path, stack in stacks.items() if exchange.stack in ("", stack)]:
+        chosen = {side: params[side] for side in ("ours", "theirs")}
+        _report(exchange.send(_request(Operation.MERGE, params, conflicts=files, **chosen)))
+    elif not found:
+        click.echo("No vault file has a conflict.")
+    if left := [path for path in found if str(path) not in files]:
+        click.echo(f"Warning: {conflicts.rejection(left)}", err=True)
+
+
 def edit_values(**params: Any) -> None:
     """Opens the vault's copy of an env file in $VISUAL or $EDITOR."""
     import tempfile
@@ -208,12 +229,13 @@ def _command(name: str, function: Callable[..., None], *own: click.Parameter) ->
     file = click.Option(
         ["--file"], type=click.Path(readable=False), help="one of the stack's files, such as .env"
     )
-    options = [param for param in own if isinstance(param, click.Option)]
+    options = [*(param for param in own if isinstance(param, click.Option)), stack]
+    options += [] if function is merge_values else [file]
     return DocumentedCommand(
         f"env {name}",
         description_of(function),
         [param for param in own if isinstance(param, click.Argument)],
-        {"Options": [*options, stack, file], ANSIBLE_OPTIONS: access.options(contacts_hosts=False)},
+        {"Options": options, ANSIBLE_OPTIONS: access.options(contacts_hosts=False)},
         callback=function,
     )
 
@@ -224,6 +246,12 @@ def builders() -> dict[str, Callable[[], click.Command]]:
     words = click.Argument(["words"], nargs=-1, metavar="NAME[=VALUE]...")
     names = click.Argument(["names"], nargs=-1, required=True, metavar="NAME...")
     edits = click.Argument(["names"], nargs=-1, metavar="[NAME]...")
+    sides = [
+        click.Option(
+            [f"--{side}"], multiple=True, metavar="NAME", help=f"takes {side} for this variable"
+        )
+        for side in ("ours", "theirs")
+    ]
     return {
         "env list": partial(_command, "list", list_values, shows),
         "env set": partial(_command, "set", set_values, words, dry),
@@ -231,4 +259,5 @@ def builders() -> dict[str, Callable[[], click.Command]]:
         "env edit": partial(_command, "edit", edit_values, dry),
         "env import": partial(_command, "import", import_values, edits, dry),
         "env ignore": partial(_command, "ignore", ignore_values, edits, dry),
+        "env merge": partial(_command, "merge", merge_values, *sides, dry),
     }

@@ -14,6 +14,7 @@ import click
 
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.request import (
     SOCKET_VARIABLE,
+    Operation,
     Request,
     Response,
 )
@@ -34,7 +35,9 @@ def _talk(ours: socket.socket, stream: TextIO, request: Request) -> str:
         line = stream.readline()
         if not (line and (question := Response(**json.loads(line)).question)):
             return line
-        sent = click.confirm(question, err=True)
+        # Either answer in a merge drops a value, so Enter alone is none.
+        default = None if request.operation is Operation.MERGE else False
+        sent = click.confirm(question, default, err=True)
 
 
 @dataclass(frozen=True)
@@ -52,7 +55,7 @@ class Exchange:
         with ours, ours.makefile() as stream, tempfile.TemporaryFile("w+") as output:
             with theirs:
                 process = subprocess.Popen(
-                    self._command(),
+                    self._command(request),
                     cwd=self.project.root,
                     env={**self._environment(), SOCKET_VARIABLE: str(theirs.fileno())},
                     stdin=subprocess.DEVNULL,
@@ -72,11 +75,15 @@ class Exchange:
                 raise click.ClickException(f"Ansible cannot read the project:\n{text}")
         return Response(**json.loads(line))
 
-    def _command(self) -> list[str]:
+    def _command(self, request: Request) -> list[str]:
+        file, access = "files.yml", self.access
+        if request.operation is Operation.MERGE:
+            others = (pair for pair in access.given if pair[0] != "-i")
+            file, access = "merge.yml", Access((*others, ("-i", "localhost,")))
         return [
             playbook.find_program(),
-            str(Path(__file__).with_name("files.yml")),
-            *self.access.arguments(self.project),
+            str(Path(__file__).with_name(file)),
+            *access.arguments(self.project),
             *(["-e", f"stack={self.stack}"] if self.stack else []),
             *(["--check"] if self.dry_run else []),
         ]

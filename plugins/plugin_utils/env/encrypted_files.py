@@ -15,6 +15,8 @@ from ansible import constants
 from ...module_utils.preflight.command_line import has_braces
 from .. import _compat
 
+_HEADER = "$ANSIBLE_VAULT;"
+
 
 class _Loader(yaml.SafeLoader):
     """Reads the tag that keeps Ansible from evaluating a value."""
@@ -60,11 +62,15 @@ def read(path: Path, project: Path | None = None, may_be_plain: bool = False) ->
     if not path.exists():
         return {}
     text = path.read_text("utf-8", "replace")
-    is_encrypted = text.startswith("$ANSIBLE_VAULT;")
-    if not (is_encrypted or may_be_plain):
+    if not (text.startswith(_HEADER) or may_be_plain):
         raise ValueError(f"{path} is not a vault file. Name another with -e export_file=FILE.")
+    return parsed(text, path, project)
+
+
+def parsed(text: str, path: Path, project: Path | None = None) -> dict[str, Any]:
+    """Return the variables in a version of the file `path`, like `read`. Raises ValueError."""
     try:
-        text = _vault("decrypt", text, project) if is_encrypted else text
+        text = _vault("decrypt", text, project) if text.startswith(_HEADER) else text
         return dict(yaml.load(text, _Loader) or {})
     except yaml.YAMLError, TypeError:
         # The parser's message would quote a secret.

@@ -20,12 +20,16 @@ class Operation(StrEnum):
     REPLACE = "replace"
     IMPORT = "import"
     IGNORE = "ignore"
+    MERGE = "merge"
 
 
 @dataclass(frozen=True)
 class Request:
     """`file` is as the user typed it in `folder`. REPLACE writes `text`, if the file still has the
-    text `before` or that is None. With `can_answer`, a terminal takes questions."""
+    text `before` or that is None. With `can_answer`, a terminal takes questions.
+
+    MERGE rewrites the files in `conflicts`. `ours` and `theirs` have names whose side is chosen.
+    """
 
     operation: Operation
     file: str = ""
@@ -36,6 +40,9 @@ class Request:
     before: str | None = field(default=None, repr=False)
     shows_values: bool = False
     can_answer: bool = False
+    conflicts: list[str] = field(default_factory=list)
+    ours: list[str] = field(default_factory=list)
+    theirs: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
