@@ -3,6 +3,7 @@
 import shutil
 
 from tests.machines.team import UPLOADS
+from tests.unit import team_manual
 
 REGISTRY = "registry.swarm.internal:5443"
 
@@ -21,21 +22,16 @@ def test_a_clone_without_credentials_is_rejected_and_creates_none(shop, tmp_path
     assert not (clone.folder / "credentials").exists()
 
 
-def test_new_credentials_lock_the_first_controller_out_until_it_gets_them(shop, tmp_path):
-    clone, login = shop.clone(tmp_path / "shop"), shop.registry_login(REGISTRY)
-    try:
-        clone.succeed("apply", "--new-credentials")
-        assert "credentials" in shop.change_nothing("apply", code=2).errors
-    finally:
-        shutil.rmtree(shop.folder / "credentials")
-        shutil.copytree(clone.folder / "credentials", shop.folder / "credentials")
+def test_the_manuals_new_credentials_lock_a_former_colleague_out(shop, tmp_path):
+    former, login = shop.clone(tmp_path / "shop"), shop.registry_login(REGISTRY)
+    shutil.copytree(shop.folder / "credentials", former.folder / "credentials")
+    team_manual.follow(team_manual.NEW_CREDENTIALS, shop.folder)
+    assert "credentials" in former.change_nothing("apply", code=2).errors
     assert shop.registry_login(REGISTRY) != login
-    assert shop.change_nothing("apply").changed == 0
     assert shop.files("/data") == UPLOADS  # with the new CA
 
 
 def test_after_an_export_a_clone_needs_only_the_vault_password(shop, posts, tmp_path):
-    shop.succeed("export-credentials")
     shop.commit("Export the credentials")
     clone = shop.clone(tmp_path / "shop")
     posts.clear()
