@@ -25,6 +25,7 @@ def ann(tmp_path):
     folder = tmp_path / "ann"
     folder.mkdir()
     project(folder)
+    (folder / ".gitignore").write_text(".env*\n.vault-password\ncredentials\nartifacts\n")
     run(folder, "export-credentials")
     git(folder, "init", "--initial-branch=main")
     commit(folder, "Begin")

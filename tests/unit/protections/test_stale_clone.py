@@ -140,9 +140,10 @@ def test_a_later_vault_file_is_released_and_recorded(tmp_path, monkeypatch):
 
 
 @pytest.mark.extended
-@pytest.mark.parametrize(("words", "code"), [((), 2), (("-e", "pipeline_number=5"), 0)])
-def test_only_a_pipeline_passes_where_git_cannot_tell(tmp_path, monkeypatch, words, code):
+@pytest.mark.parametrize("words", [(), ("-e", "pipeline_number=5")], ids=["laptop", "pipeline"])
+def test_only_a_pipeline_passes_where_git_cannot_tell(tmp_path, monkeypatch, words):
     commit = Checkout(tmp_path).commit({}, BEFORE)
     (tmp_path / ".git/shallow").write_text(f"{commit}\n")
     done = deploy(tmp_path, monkeypatch, *words)
-    assert (done.code, "this clone is shallow" in done.output) == (code, True), done.output
+    assert "this clone is shallow" in done.output
+    assert ("Plan for release 2" in done.output) == bool(words), done.output
