@@ -121,7 +121,9 @@ def test_the_recorded_commit_is_built_and_recorded_and_leaves_no_trace(project):
     assert (inputs["tag"], inputs["known"]) == ("1.4", {"db": f"postgres:17@{DIGEST}"})
     assert (inputs["skips_jobs"], inputs["private"]) == (True, True)
     recorded = {"commit": release.commit, "files_sha256": release.files_sha256}
-    assert options == {**recorded, "source": encode(release.source)}
+    works = [options.pop(key) for key in ("code_work", "files_work")]
+    assert [(work["commit"], work["edits"]) for work in works] == [(release.commit, [])] * 2
+    assert options == {**recorded, "source": encode(release.source), "revision": {}}
     assert len(git(project, "worktree", "list").splitlines()) == 1
     assert git(project, "status", "--porcelain") == ""
 
