@@ -127,6 +127,7 @@ command_groups:
     env edit: {examples: [env edit --file .env.production]}
     env import: {examples: [env import, env import STRIPE_KEY]}
     env ignore: {examples: [env ignore]}
+    env merge: {examples: [env merge, env merge --theirs STRIPE_KEY]}
     rotate secrets:
       examples: [rotate secrets]
       details: It replaces the secrets that definition.yml lists under `renewable`. A project from 'init' has none at first.

@@ -134,3 +134,6 @@ docker stack rm:
   compared: "molecule/release/tests/test_1_adoption.py::test_a_teardown_needs_the_stacks_name_and_removes_data_only_on_request"
 docker volume rm:
   compared: "molecule/release/tests/test_1_adoption.py::test_a_teardown_needs_the_stacks_name_and_removes_data_only_on_request"
+# Only the exported credentials, which git and the moved directory still have.
+rm -f:
+  test: "molecule/pipeline/tests/test_1_controllers.py::test_the_manuals_new_credentials_lock_a_former_colleague_out"

@@ -60,7 +60,7 @@ CHECKS: dict[str, Check] = {
             "postgres-nodes": "no member of PostgreSQL, too many, or labels that end its quorum",
             "port-exposed": "a private port that is open to the network; only in the doctor",
             "older-checkout": "a run from an older checkout that would end or weaken a protection",
-            "stale-clone": "a release from a clone that lacks the running release's commit",
+            "stale-clone": "a release from a clone that lacks the running release's code or values",
             "pin-label": "`node_labels` that contradict the node on which pinned data is",
         },
     ),
