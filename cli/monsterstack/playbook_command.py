@@ -8,6 +8,7 @@ from typing import Any
 
 import click
 
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env import conflicts
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile import inventory_syntax
 
 from . import access, playbook
@@ -74,7 +75,13 @@ class PlaybookCommand(DocumentedCommand):
         playbook.run(confirmed(request, project, params["yes"]), project)
 
 
-def project_with_inventory(given: access.Access) -> Project:
+def vault_conflicts(project: Project, given: access.Access) -> list[Path]:
+    """Return the inventory's vault files in which git has left a conflict."""
+    typed = [Path(path).expanduser().absolute() for path in given.values("-i")]
+    return conflicts.find(typed or project.paths("inventory", ","))
+
+
+def project_with_inventory(given: access.Access, merges: bool = False) -> Project:
     project = Project.find()
     if not (project.setting("inventory") or given.values("-i")):
         raise click.ClickException(
@@ -86,6 +93,8 @@ def project_with_inventory(given: access.Access) -> Project:
         raise click.ClickException(problem)
     if not given.has_vault_password:
         project.check_vault_password()
+    if not merges and (found := vault_conflicts(project, given)):
+        raise click.ClickException(conflicts.rejection(found))
     return project
 
 
