@@ -80,7 +80,8 @@ def check_nodes(hosts: Mapping[str, Api]) -> list[Finding]:
             continue
         jobs, now = info["backups"]["jobs"], info["time_epoch"]
         for job, status in jobs.items():
-            remedy = f"When that is fixed: {BY_HAND} -e do={job}"
+            command = BY_HAND if job == "backup" else f"{BY_HAND} -e do={job}"
+            remedy = f"When that is fixed: {command}"
             failures = status.get("errors") or ()
             findings += [
                 error(name, f"the last {job} failed: {failure}", remedy) for failure in failures

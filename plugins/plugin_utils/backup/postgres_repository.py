@@ -50,8 +50,9 @@ def derive(settings: Settings, stored: Variable | None = None) -> Default:
 
 def _unfit(what: str) -> str:
     return (
-        f"The stack postgres cannot use {what}. It needs S3 with HTTPS and an access key, or SFTP "
-        f"with a key, and names with only letters, digits and ._- in them. {OWN}"
+        f"If you run the bundled stack postgres, it cannot use {what}. It needs S3 with HTTPS and "
+        "an access key, or SFTP with a key, and names with only letters, digits and ._- in them. "
+        f"{OWN}"
     )
 
 
