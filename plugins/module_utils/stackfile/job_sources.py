@@ -22,7 +22,7 @@ def sources(document: Api) -> dict[str, str]:
         name: pairs(as_mapping(as_mapping(body).get("deploy")).get("labels")).get(SOURCE)
         for name, body in services.items()
     }
-    return {name: source for name, source in found.items() if source in services}
+    return {name: str(source) for name, source in found.items() if source in services}
 
 
 def followed(document: Api) -> dict[str, Any]:
