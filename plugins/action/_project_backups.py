@@ -5,6 +5,7 @@
 import json
 import os
 import secrets
+import shlex
 from dataclasses import asdict, fields, replace
 from pathlib import Path
 from typing import Any
@@ -109,9 +110,13 @@ class ActionModule(ControllerAction):
         """Raises ValueError if a new setup could replace another one, and with it its password."""
         context = self._context
         if given.repository:
+            edit = f"run `ansible-vault edit {shlex.quote(os.path.relpath(path))}`, and "
             raise ValueError(
-                "the inventory has another repository. To move, change volume_backup_repository "
-                "and its login there, keep the password, and run site.yml."
+                f"the inventory has another repository. To move, {edit if path.exists() else ''}"
+                "change volume_backup_repository. The login for S3 is AWS_ACCESS_KEY_ID and "
+                "AWS_SECRET_ACCESS_KEY under volume_backup_environment, with volume_backup_ca for "
+                "a private CA. SFTP needs volume_backup_ssh_key and volume_backup_known_hosts. "
+                "Keep the password, and run site.yml."
             )
         busy = [name for name in context.run.nodes if context.hosts.facts(name).get("backups")]
         if busy and not self._pending.exists():
