@@ -27,6 +27,7 @@
         - name: Go on with the volumes, and fail afterwards
           monsterstack.swarm.say:
             lines: "{{ inventory_hostname }}: the {{ __job }} of PostgreSQL failed. The volumes follow."
+          when: __postgres.is_unreached is undefined  # the next task reports that node
 
     # Also finds the nodes that respond, before one of them is chosen.
     - name: Run the backup job on every node
@@ -71,4 +72,4 @@
       run_once: true
       when: not __has_postgres and (__errors | length > 0 or true in __members | map(attribute='is_due', default=false))
       vars:
-        __errors: "{{ __members | selectattr('failed', 'defined') | selectattr('failed') | map(attribute='msg') | list }}"
+        __errors: "{{ __members | rejectattr('is_unreached', 'defined') | select('failed') | map(attribute='msg') | list }}"

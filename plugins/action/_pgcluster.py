@@ -37,7 +37,8 @@ class ActionModule(printing.Speaking):
             return super().run(tmp, task_vars)
         except AnsibleConnectionFailure as error:
             # After an unreachable host, no `always` would unlock the stack.
-            return printing.refuse(self, f"{printing.machine(self, task_vars)}: {error}")
+            refusal = printing.refuse(self, f"{printing.machine(self, task_vars)}: {error}")
+            return {**refusal, "is_unreached": True}
 
     def _run_with_progress(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         with progress.following(self, task_vars, f"{printing.machine(self, task_vars)}: "):

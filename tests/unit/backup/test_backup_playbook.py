@@ -9,6 +9,7 @@ MEMBERS = {
     "no such stack": ({"is_due": False}, 0, ""),
     "a primary": (DONE, 0, ""),
     "no primary": ({"is_due": True}, 2, "no healthy member"),
+    "an unreached node": ({"failed": True, "msg": "No route.", "is_unreached": True}, 0, ""),
     "no repository": ({"failed": True, "msg": "There are no backups."}, 2, "got no backup: There"),
 }
 
