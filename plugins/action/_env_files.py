@@ -18,8 +18,8 @@ from ..module_utils.stackfile.definition import inventory_variable
 from ..plugin_utils.env import encrypted_files, local_edits, stack_vault
 from ..plugin_utils.env.changes import Ask, Change, Texts, UnreachedError, Values
 from ..plugin_utils.env.local_edits import Edits, describe
+from ..plugin_utils.env.merge_command import VaultMerge
 from ..plugin_utils.env.request import SOCKET_VARIABLE, Operation, Request, Response
-from ..plugin_utils.env.vault_merge import VaultMerge
 from ..plugin_utils.output.advice import as_typed, env_options
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.release.stack_values import StackValues
