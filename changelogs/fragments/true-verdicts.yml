@@ -3,7 +3,7 @@ bugfixes:
   - >-
     A worker without a route, a port or a health check may end with exit code 0. That fails no
     release, and causes no notification. Its updates get ``failure_action: continue``, so a crashing
-    worker is rolled back by the release after ``stack_patience``, and no longer by Swarm.
+    worker is rolled back by the release, and no longer by Swarm.
   - After an interrupted first release, the next one puts no service into the shared network ``edge``.
   - >-
     A file that is deleted from a mounted folder no longer stays as an empty one. Neither does a file

@@ -87,6 +87,9 @@ def choose_updates(
         if not ends:
             update.setdefault("monitor", MONITOR)
             draft.changed(ROLLS_BACK if is_server else RUNS_AGAIN)
+        if not (ends or is_server):
+            deploy = section(draft.body, "deploy")
+            deploy["labels"] = {**pairs(deploy.get("labels")), workers.FAILS_ON_CRASH: "true"}
     draft.notes.ready_port = port
     if not port or "order" in update or pauses.is_alone_on_node(service):
         return
@@ -103,6 +106,10 @@ def revise_worker(draft: Draft) -> None:
     changes = draft.notes.changes
     if RUNS_AGAIN in changes:
         section(draft.body, "deploy", "update_config")["failure_action"] = "rollback"
+        deploy = section(draft.body, "deploy")
+        section(deploy, "labels").pop(workers.FAILS_ON_CRASH, None)
+        if not deploy["labels"]:
+            del deploy["labels"]
         changes[changes.index(RUNS_AGAIN)] = ROLLS_BACK
 
 

@@ -8,6 +8,9 @@ import re
 
 # This deploy label marks a Compose service without `restart`, which may be a worker or a script.
 UNDECLARED = "monsterstack.swarm.restart-if-worker"
+# This deploy label marks a worker whose update continues only because Swarm takes exit code 0 for a
+# failure. The release ends such an update at the first crash, as Swarm would.
+FAILS_ON_CRASH = "monsterstack.swarm.fails-on-crash"
 
 _WORKER_NAME = re.compile(r"(?:^|[_-])(?:workers?|consumers?|scheduler|sidekiq|celery)[_-]?\d*$")
 _WORKER_COMMAND = re.compile(

@@ -16,8 +16,9 @@ from typing import Any
 
 from ..dialect.lifecycle import serves
 from ..model.api import Api
+from ..model.workers import FAILS_ON_CRASH
 from ..stackfile import compose
-from ..stackfile.schema import as_mapping
+from ..stackfile.schema import as_mapping, pairs
 from .start_checks import keeps_its_tasks
 
 KEY, ROLLBACK, CONTINUE = "failure_action", "rollback", "continue"
@@ -44,6 +45,8 @@ def with_rollback(
             action = ROLLBACK if is_server or (is_kept and earlier == ROLLBACK) else CONTINUE
             deploy = as_mapping(services[name].get("deploy"))
             deploy = {**deploy, "update_config": {**update, KEY: action}}
+            if action == CONTINUE:
+                deploy["labels"] = {**pairs(deploy.get("labels")), FAILS_ON_CRASH: "true"}
             services[name] = {**services[name], "deploy": deploy}
     return {**document, "services": services}
 

@@ -152,6 +152,8 @@ class _Evaluation:
             return self._explained(
                 Verdict.ROLLED_BACK, f"is being rolled back: {reason or message}"
             )
+        if self.state and exits.has_crashed_in_update(self.service, self.current):
+            return self._explained(Verdict.FAILED, "a new task has crashed", final=True)
         # Swarm takes the end of one-off work for a failure, and pauses the update.
         if self.one_off and self.replicas.as_desired:
             ended = self._plain(Verdict.CONVERGED, WORK_ENDED, final=True)

@@ -18,15 +18,18 @@ from ..model.api import Api
 from ..model.run_labels import labels_of
 from ..model.task_presence import GONE
 from .snapshot import (
+    FAILED,
     changed_at,
     created_at,
     has_ended_run,
     is_job,
     is_reachable,
+    monitor_seconds,
     newest_by_slot,
     restart_condition,
     slot_of,
     state_of,
+    update_status,
 )
 
 # A release watches a new task for longer than this, so a worker cannot end sooner unnoticed.
@@ -86,6 +89,16 @@ def ended_runs(service: Api, tasks: Sequence[Api]) -> list[Api]:
     }
     last = newest_by_slot(task for task in tasks if state_of(task) in GONE)
     return [task for slot, task in last.items() if slot in coming and has_ended_run(task, service)]
+
+
+def has_crashed_in_update(service: Api, tasks: Sequence[Api]) -> bool:
+    """Return whether a worker's new task has failed while Swarm monitored its update."""
+    began = epoch(update_status(service).get("StartedAt") or "")
+    return workers.FAILS_ON_CRASH in labels_of(service) and any(
+        state_of(task) in FAILED and changed_at(task) - created_at(task) < monitor_seconds(service)
+        for task in tasks
+        if created_at(task) >= began
+    )
 
 
 def forced(spec: Api) -> dict[str, Any]:

@@ -51,7 +51,7 @@ def last_failure(
     blamed = TASK_IN_MESSAGE.search(f"{rollback_reason or ''}\n{update.get('Message') or ''}")
     since = epoch(update.get("StartedAt") or "")
     # Swarm also stops an update for a worker's end with 0, unless the update is set to continue.
-    ends = ("complete",) if update.get("State", "").startswith(("rollback", "paused")) else ()
+    ends = ("complete",) if (update.get("State") or "").startswith(("rollback", "paused")) else ()
     failed = [
         task
         for task in tasks

@@ -55,6 +55,7 @@ __scheduled_jobs_sources:
   - model/route_targets.py
   - model/run_labels.py
   - model/stopped.py
+  - model/task_presence.py
   - model/text.py
   - model/units.py
   - model/workers.py

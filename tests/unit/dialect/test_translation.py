@@ -289,6 +289,8 @@ def test_a_service_gets_the_update_that_is_safe_for_it(tmp_path, body, definitio
     assert (found.update.order, found.update.failure_action) == update
     may_end = update[1] == "continue" and "restart" not in body
     assert (found.rollback.order, found.may_end) == (update[0], may_end)
+    is_worker = update[1] == "continue" and not may_end
+    assert ("monsterstack.swarm.fails-on-crash" in found.labels) == is_worker
 
 
 @pytest.mark.parametrize(("edge_only", "errors"), [(False, ["port-taken"]), (True, [])])

@@ -2,6 +2,7 @@
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.workers import FAILS_ON_CRASH
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout import verdict
 from ansible_collections.monsterstack.swarm.plugins.module_utils.watch import problems
 from tests.unit.rollout.test_verdict import NODES, NOW, look, service, task
@@ -60,3 +61,20 @@ UNPROVEN = {
 @pytest.mark.parametrize("later", UNPROVEN.values(), ids=UNPROVEN)
 def test_earlier_runs_excuse_no_missing_task(later):
     assert not look([*RUNS, *later], services=[worker()])["web"].converged
+
+
+MARKED, CRASH = {FAILS_ON_CRASH: "true"}, task("crash", "failed", age=1, created=2, exit=1)
+CRASHES = {
+    "in an update": ("updating", MARKED, CRASH, True),
+    "after Swarm has completed it": ("completed", MARKED, CRASH, True),
+    "in a first release": (None, MARKED, CRASH, False),
+    "with the file's own continue": ("updating", {}, CRASH, False),
+    "after the monitor": ("completed", MARKED, task("late", "failed", age=1, created=40), False),
+    "before the update": ("updating", MARKED, task("old", "failed", age=70, created=71), False),
+}
+
+
+@pytest.mark.parametrize(("update", "labels", "ended", "fails"), CRASHES.values(), ids=CRASHES)
+def test_a_workers_first_crash_ends_its_update_as_under_swarm(update, labels, ended, fails):
+    result = look([ended, WAITS], services=[worker(update, Labels=labels)])["web"]
+    assert (result.verdict == "failed" and result.final) == fails

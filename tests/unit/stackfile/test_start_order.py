@@ -389,8 +389,9 @@ def test_a_job_reruns_alone_only_if_its_image_tag_or_command_changes(more, order
 @needs_client
 def test_a_job_that_is_added_runs():
     cluster = Cluster()
-    cluster.release({"web": app(), "db": DB})
-    assert cluster.release(SIMPLE).order == "migrate*"
+    server = {"db": {**DB, "expose": ["5432"]}}
+    cluster.release({"web": app(), **server})
+    assert cluster.release(SIMPLE | server).order == "migrate*"
 
 
 @needs_client
