@@ -368,6 +368,7 @@
           {% endfor %}
         __unreleased: "{{ 'it would be released once the cluster exists' if ansible_check_mode and not preflight_plan.exists
           else 'failed' }}"
+      when: "'nothing_to_release' not in groups"
       tags: [stack]
 
     - name: Print the URLs

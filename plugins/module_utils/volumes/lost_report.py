@@ -16,7 +16,11 @@ from .lost_data import snapshots_of
 
 def announcement(loss: Replacement, snapshots: Sequence[Api], now: float) -> list[str]:
     """Return a line for the registry, and for each volume that has a backup."""
-    lines = ["The new registry gets its images from the other nodes."] * loss.lacks_images
+    refill = (
+        "The new registry gets its images from the other nodes. One that they lack is built again, "
+        "and from other sources only with your consent."
+    )
+    lines = [refill] * loss.lacks_images
     for item in loss.data:
         if times := [snapshot["time"] for snapshot in snapshots_of(item, snapshots)]:
             age = duration_text(now - max(times))
