@@ -44,7 +44,12 @@
     - name: Build and push the images
       monsterstack.swarm._replacement:
         step: build
-        results: {images: "{{ __followed.rebuilds }}", releases: "{{ __followed.releases }}", sources: "{{ __sources }}"}
+        results:
+          images: "{{ __followed.rebuilds }}"
+          releases: "{{ __followed.releases }}"
+          sources: "{{ __sources }}"
+          answers: "{{ __consented.answers | default({}) }}"
+      register: __consented
 
     - name: Lock the cluster again
       ansible.builtin.import_tasks: dead_lock.yml

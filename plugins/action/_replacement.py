@@ -166,10 +166,14 @@ class ActionModule(ControllerAction):
         names = ", ".join(short_image(image["reference"]) for image in self._results["images"])
         printing.say(self._display, f"No node has {names}, so it has to be built again.")
         typed = code.Choice(self._results[code.VARIABLE])
-        decided = recovered_code.for_rebuilds(self._display, context, releases, typed)
+        answered = {stack: code.Choice(word) for stack, word in self._results["answers"].items()}
+        decided, choices = recovered_code.for_rebuilds(
+            self._display, context, releases, typed, answered
+        )
+        answers = {stack: choice.value for stack, choice in choices.items()}
         with recovered_code.provided(context, decided) as provided:
             part = {"waves": [stacks], returns.KEY: provided}
-            return self._run("--tags=images", **{RECOVERY: part})
+            return {**self._run("--tags=images", **{RECOVERY: part}), "answers": answers}
 
     def _step_targets(self) -> dict[str, Any]:
         """Return the restores, as the inventory's host for each volume. Raises ValueError."""

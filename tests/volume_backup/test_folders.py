@@ -104,6 +104,8 @@ def test_volumes_that_no_backup_takes_are_named(node):
     service(node, 0, "shop_busy", **nfs)
     service(node, 1, "shop_busy", **nfs)
     service(node, 0, "shop_plain")
+    service(node, 0, "shop_of_a_run")
+    node.services[-1]["Spec"]["Labels"] = {"monsterstack.swarm.job.stack": "shop"}
     service(node, 0, f"{node.root}/elsewhere/")
     names = ["shop_db:/var/lib/mysql", "legacy", "shop_idle", "shop_plugin"]
     assert named(node) == names

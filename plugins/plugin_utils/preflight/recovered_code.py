@@ -77,9 +77,16 @@ def decide(
 
 
 def for_rebuilds(
-    display: Display, context: Context, releases: Sequence[Release], typed: Choice
-) -> dict[str, Api]:
-    """Return the encoded Decisions for running releases. Raises AnsibleError and ValueError."""
+    display: Display,
+    context: Context,
+    releases: Sequence[Release],
+    typed: Choice,
+    answered: Mapping[str, Choice],
+) -> tuple[dict[str, Api], dict[str, Choice]]:
+    """Return the encoded Decisions for running releases, and the run's choices so far.
+
+    `answered` are the choices for an earlier build of this run. Raises AnsibleError and ValueError.
+    """
     compared = []
     for release in releases:
         sources = RecordedSources(context, release.stack)
@@ -87,12 +94,14 @@ def for_rebuilds(
             compared.append(found := sources.compare(release, with_files=False))
             printing.say(display, _lines(found) if found.is_same else [])
     differing = [found for found in compared if not found.is_same]
-    choices = consent(display, differing, typed, True, REBUILD_TEXTS)
-    return {
+    unasked = [found for found in differing if found.release.stack not in answered]
+    choices = {**answered, **consent(display, unasked, typed, True, REBUILD_TEXTS)}
+    decisions = {
         found.release.stack: encode(Decision(None, found.builds, found.builds))
         for found in differing
         if choices[found.release.stack] is Choice.RECORDED
     }
+    return decisions, choices
 
 
 def _is_bundled(folder: str) -> bool:

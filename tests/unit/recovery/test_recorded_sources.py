@@ -252,7 +252,7 @@ def test_a_backup_without_a_record_restores_and_says_so(printed):
 
 def test_a_rebuild_needs_consent_only_for_other_build_contexts(project, monkeypatch):
     def rebuilds(typed=Choice.NONE):
-        return recovered_code.for_rebuilds(Display(), context(), [release], typed)
+        return recovered_code.for_rebuilds(Display(), context(), [release], typed, {})[0]
 
     release = released()
     commit(project, {"conf/site.ini": "second"})
@@ -263,3 +263,13 @@ def test_a_rebuild_needs_consent_only_for_other_build_contexts(project, monkeypa
         rebuilds()
     assert rebuilds(Choice.CHECKOUT) == {}
     assert rebuilds(Choice.RECORDED)["shop"]["builds"] == release.commit
+
+
+def test_a_second_rebuild_of_one_run_asks_nothing(project, monkeypatch):
+    release = released()
+    commit(project, NEWER)
+    answers = iter(["recorded"])
+    monkeypatch.setattr(questions, "_read", lambda *_args: next(answers))
+    first = recovered_code.for_rebuilds(Display(), context(), [release], Choice.NONE, {})
+    again = recovered_code.for_rebuilds(Display(), context(), [release], Choice.NONE, first[1])
+    assert (again, again[1]) == (first, {"shop": Choice.RECORDED})

@@ -25,6 +25,8 @@ from .volumes import (
     uses_of,
 )
 
+RUN_STACK = "monsterstack.swarm.job.stack"  # a scheduled job's run has this label instead of STACK
+
 
 @dataclass(frozen=True)
 class LeftOut:
@@ -49,7 +51,8 @@ def idle_uses(listed: Sequence[Json]) -> tuple[list[Use], set[str]]:
     uses, busy = [], set()
     for service in services:
         spec = service["Spec"]
-        stack = (spec.get("Labels") or {}).get(STACK, "")
+        labels = spec.get("Labels") or {}
+        stack = labels.get(STACK) or labels.get(RUN_STACK, "")
         for mount in spec["TaskTemplate"].get("ContainerSpec", {}).get("Mounts") or ():
             name = normal(mount.get("Source", ""))
             if service["ServiceStatus"]["RunningTasks"]:
