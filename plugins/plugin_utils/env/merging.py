@@ -7,7 +7,7 @@ import re
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.stackfile.definition import inventory_variable
@@ -75,7 +75,7 @@ def merged(
     both = Notes(separate, removed, _names([one.partial for one in notes]))
     both = revisions.raised(both, texts, (files[1], notes[1]), (files[2], notes[2]))
     others = {name: value for name, value in content.items() if value is not None}
-    return {**others, part: literal(texts), noted: literal(asdict(both))}
+    return {**others, part: literal(texts), noted: literal(both.for_vault())}
 
 
 def _chosen[T](

@@ -7,7 +7,7 @@ import json
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ...module_utils.engine import private_files
@@ -130,7 +130,7 @@ class StackVault:
         content[variable] = encrypted_files.literal(after.texts)
         notes = inventory_variable(self.stack, NOTES)
         if after.notes != Notes() or notes in content:
-            content[notes] = encrypted_files.literal(asdict(after.notes))
+            content[notes] = encrypted_files.literal(after.notes.for_vault())
         return encrypted_files.encrypted(content, self.project)
 
 
@@ -148,7 +148,7 @@ def locked(root: Path) -> Iterator[None]:
 
 def note_for_this_run(stack: str, stored: Stored) -> None:
     """Note what this run has stored, because Ansible has already read the vault."""
-    content = {PART: dict(stored.texts), NOTES: asdict(stored.notes)}
+    content = {PART: dict(stored.texts), NOTES: stored.notes.for_vault()}
     private_files.write(_note(stack), json.dumps(content))
 
 

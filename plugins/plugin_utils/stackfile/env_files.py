@@ -10,7 +10,7 @@ import os
 import stat
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Self
 
@@ -59,14 +59,19 @@ class Notes:
     def of(cls, given: object) -> Self:
         notes = as_mapping(given)
         separate = as_mapping(notes.get("separate")).items()
+        number = str(notes.get("revision")).removeprefix("revision ")
         return cls(
             {str(key): list(map(str, as_list(names))) for key, names in separate},
             list(map(str, as_list(notes.get("removed")))),
             list(map(str, as_list(notes.get("partial")))),
-            int(number) if isinstance(number := notes.get("revision"), int) else 0,
+            int(number) if number.isdecimal() else 0,
             str(notes.get("salt") or ""),
             list(map(str, as_list(notes.get("lineage")))),
         )
+
+    def for_vault(self) -> dict[str, object]:
+        """Ansible masks a vault's values, so a bare number would hide that digit in all output."""
+        return asdict(self) | {"revision": f"revision {self.revision}"}
 
 
 @dataclass(frozen=True)

@@ -5,7 +5,6 @@
 import os
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import asdict
 from pathlib import Path
 
 from ...module_utils.model.findings import Finding, warning
@@ -54,7 +53,7 @@ def plan(
     noted = inventory_variable(name, env_files.NOTES)
     notes = env_files.Notes.of(content.get(noted))
     notes = revisions.raised(notes, content[variable], (own.texts, notes))
-    content[noted] = encrypted_files.literal(asdict(notes))
+    content[noted] = encrypted_files.literal(notes.for_vault())
     vault = File(lambda: encrypted_files.encrypted(content).encode(), 0o600)
     replaced = {path: vault} if texts and file.exists() else {}
     if not listed:

@@ -13,7 +13,7 @@ vaults, texts, notes = [], {}, Notes()
 for key in ("leaked", "replaced"):
     before, texts = (texts, notes), {".env": f"STRIPE_KEY={key}\n"}
     notes = revisions.raised(notes, texts, before)
-    vaults.append({"shop_env_files": texts, "shop_env_notes": asdict(notes)})
+    vaults.append({"shop_env_files": texts, "shop_env_notes": notes.for_vault()})
 work = asdict(Clone(Path.cwd(), skips_vaults=True).work(lambda _file: True))
 record = {"revision": asdict(revisions.of(texts, notes)), "code_work": work, "files_work": work}
 content = json.dumps({"vaults": vaults, "record": record}, indent=1)

@@ -1,7 +1,7 @@
 """Two versions of a vault file are merged by name, and a revision shows what a file lacks."""
 
 import subprocess
-from dataclasses import asdict, replace
+from dataclasses import replace
 
 import pytest
 
@@ -108,7 +108,7 @@ def test_a_merged_file_follows_both_sides_and_keeps_their_notes(change):
     ours = replace(ours, notes=replace(ours.notes, removed=["C"], separate={".env": ["A"]}))
     theirs = replace(theirs, notes=replace(theirs.notes, removed=["D"], separate={".env": ["B"]}))
     versions = (
-        {"shop_env_files": one.texts, "shop_env_notes": asdict(one.notes)}
+        {"shop_env_files": one.texts, "shop_env_notes": one.notes.for_vault()}
         for one in (base, ours, theirs)
     )
     content = merging.merged("shop", *versions, pytest.fail)

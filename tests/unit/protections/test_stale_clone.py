@@ -1,7 +1,6 @@
 """A release from a clone that lacks the running release's commit."""
 
 import json
-from dataclasses import asdict
 
 import pytest
 
@@ -120,7 +119,7 @@ def deploy_values(folder, monkeypatch, running, *words):
     notes = Notes(revision=2, salt="salt", lineage=["of-1"])
     current = {**recordings.RUNNING["current"], "revision": running}
     monkeypatch.setitem(recordings.RUNNING, "current", current)
-    given = json.dumps({"shop_env_files": {}, "shop_env_notes": asdict(notes)})
+    given = json.dumps({"shop_env_files": {}, "shop_env_notes": notes.for_vault()})
     return recordings.release(folder, *recordings.UPDATE, "-e", given, *words)
 
 
