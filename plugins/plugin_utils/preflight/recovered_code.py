@@ -96,7 +96,7 @@ def for_rebuilds(
     differing = [found for found in compared if not found.is_same]
     unasked = [found for found in differing if found.release.stack not in answered]
     choices = {**answered, **consent(display, unasked, typed, True, REBUILD_TEXTS)}
-    decisions = {
+    decisions: dict[str, Api] = {
         found.release.stack: encode(Decision(None, found.builds, found.builds))
         for found in differing
         if choices[found.release.stack] is Choice.RECORDED
