@@ -24,7 +24,7 @@ LIMIT = 16 * 1024 * 1024  # bytes of pictures in this process
 LARGEST = 1024 * 1024  # bytes of one picture that are still believed
 TIMEOUT = urllib3.Timeout(connect=0.3, read=1.0)
 PATIENCE = 2.0  # seconds to wait for another request that fetches the same picture
-RECHECK = 0.1  # seconds for which one check of the imagebackend serves all visitors
+RECHECK = 1.0  # seconds for which one check of the imagebackend serves all visitors
 
 TYPES = {"png": "image/png", "svg": "image/svg+xml", "webp": "image/webp"}
 
