@@ -153,7 +153,8 @@ from ..module_utils.volumes.data_folders import (
 SERVICE = "com.docker.swarm.service.name"
 SCRATCH = ".restoring"  # the suffix of a scratch volume's name
 # These lie beside the data that is set aside. The first says that its copy is complete.
-WHOLE, EARLIER_MARK = "whole", "earlier-mark.json"
+WHOLE = "whole"
+EARLIER_MARK = "earlier-mark.json"
 MOUNTS = Path("/proc/self/mounts")
 # The arguments of find that match sockets, pipes and devices.
 SPECIAL = ("(", "-type", "s", "-o", "-type", "p", "-o", "-type", "b", "-o", "-type", "c", ")")

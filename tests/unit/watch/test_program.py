@@ -90,8 +90,9 @@ def cluster(monkeypatch, tmp_path):
     monkeypatch.setattr(program.socket, "gethostname", lambda: "m1")
     monkeypatch.setattr(program.commands, "container_of", lambda *_args, **_options: "")
     monkeypatch.setattr(program.node_program, "makes_backups", lambda: True)
-    status = lambda job: cluster.backup if job == "backup" else {}  # noqa: E731
-    monkeypatch.setattr(program.node_program, "status", status)
+    monkeypatch.setattr(
+        program.node_program, "status", lambda job: cluster.backup if job == "backup" else {}
+    )
     return cluster
 
 
