@@ -77,8 +77,12 @@ class PlaybookCommand(DocumentedCommand):
 
 def vault_conflicts(project: Project, given: access.Access) -> list[Path]:
     """Return the inventory's vault files in which git has left a conflict."""
-    typed = [Path(path).expanduser().absolute() for path in given.values("-i")]
-    return conflicts.find(typed or project.paths("inventory", ","))
+    return conflicts.find(path.absolute() for path in _inventories(project, given))
+
+
+def _inventories(project: Project, given: access.Access) -> list[Path]:
+    typed = [Path(path).expanduser() for path in given.values("-i")]
+    return typed or project.paths("inventory", ",")
 
 
 def project_with_inventory(given: access.Access, merges: bool = False) -> Project:
@@ -88,8 +92,7 @@ def project_with_inventory(given: access.Access, merges: bool = False) -> Projec
             f"No {CONFIG} in this folder or above it names an inventory. Create a project "
             f"with '{PROGRAM} init DIR', or name an inventory with -i."
         )
-    sources = [Path(path).expanduser() for path in given.values("-i")]
-    if problem := inventory_syntax.in_hosts_files(sources or project.paths("inventory", ",")):
+    if problem := inventory_syntax.in_hosts_files(_inventories(project, given)):
         raise click.ClickException(problem)
     if not given.has_vault_password:
         project.check_vault_password()

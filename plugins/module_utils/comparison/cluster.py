@@ -10,7 +10,6 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
-from itertools import takewhile
 from typing import Any
 
 from ..dialect import images as dialect_images
@@ -290,8 +289,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     given = job_sources.followed(given)
     document, before = jobs.split(given, names)
     if document != written:
-        head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))
-        text = "".join(head) + compose.dump(deployable.redeployable(document))
+        text = compose.rewritten(text, deployable.redeployable(document))
     images = [references.parse_reference(body["image"]) for body in given["services"].values()]
     entries, found = _changes(view, document)
     if options.restores:

@@ -12,7 +12,6 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
-from itertools import takewhile
 from typing import Any
 
 from ..dialect.files import Files, Interpolation, read_pairs
@@ -66,8 +65,7 @@ def with_numbers_quoted(text: str) -> str:
     with suppress(yaml_parser.YamlError):  # the client reports it
         if any(_changed_by_docker(text)):
             document, _replaced = yaml_parser.load_compose(text, lambda _problem: None)
-            head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))
-            return "".join(head) + compose.dump(with_numbers_noted([text], document))
+            return compose.rewritten(text, with_numbers_noted([text], document))
     return text
 
 

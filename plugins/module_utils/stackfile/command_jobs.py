@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Mapping
-from itertools import takewhile
 from typing import Any
 
 from ..model.api import Api
@@ -59,8 +58,7 @@ def added_to_text(text: str, commands: Mapping[str, Api]) -> str:
     """Return `added` for the text of a stack file, with its leading comments."""
     if not commands:
         return text
-    head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))
-    return "".join(head) + compose.dump(added(compose.load(text), commands, escapes=True))
+    return compose.rewritten(text, added(compose.load(text), commands, escapes=True))
 
 
 def _job(document: Api, source: str) -> dict[str, Any]:

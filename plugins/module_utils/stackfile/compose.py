@@ -9,6 +9,7 @@ import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import takewhile
 from typing import Any
 
 from ..model.ignored import IGNORED, restricts
@@ -191,6 +192,12 @@ def dump(document: Mapping[str, Any]) -> str:
     text = json.dumps(document, indent=2, ensure_ascii=False)
     # These characters occur only inside strings.
     return _NOT_PLAIN.sub(lambda found: f"\\u{ord(found[0]):04x}", text) + "\n"
+
+
+def rewritten(text: str, document: Mapping[str, Any]) -> str:
+    """Return the text of `document` below the leading comments of the stack file `text`."""
+    head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))
+    return "".join(head) + dump(document)
 
 
 def escaped(value: Any) -> Any:

@@ -72,7 +72,7 @@ VALUE = Key("value")
 TEXTS = Key("list", each=TEXT)
 PATTERN = Key("text", like="a regular expression", fits=_is_pattern)
 
-# A job that is a command in another service has these keys.
+# These keys of a `before` or `schedule` entry run a command in a copy of an existing service.
 IN_SERVICE = {
     "service": Key("text", "the service that the job copies"),
     "command": Key(

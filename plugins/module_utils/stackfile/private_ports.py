@@ -13,7 +13,6 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from itertools import takewhile
 from typing import Any
 
 from ..model.api import Api
@@ -68,9 +67,8 @@ def declaring_text(text: str, public_ports: Api) -> str:
     """Return `declaring` for the text of a stack file, with its leading comments."""
     if not public_ports:
         return text
-    head = takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True))
     with suppress(ComposeError):  # the comparison reports it
-        return "".join(head) + compose.dump(declaring(compose.load(text), public_ports))
+        return compose.rewritten(text, declaring(compose.load(text), public_ports))
     return text
 
 

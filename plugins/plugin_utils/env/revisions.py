@@ -40,7 +40,7 @@ def raised(notes: Notes, texts: Texts, *parents: tuple[Texts, Notes]) -> Notes:
     number = max(earlier.revision for _texts, earlier in parents) + 1
     salts = (earlier.salt for _texts, earlier in parents if earlier.salt)
     notes = replace(notes, revision=number, salt=next(salts, secrets.token_hex(16)))
-    # A parent that was edited by hand does not list its own digest.
+    # Each parent's digest is computed anew, because an edit by hand leaves its lineage outdated.
     lineage = [one for parent in parents for one in (*parent[1].lineage, of(*parent).digest) if one]
     return replace(notes, lineage=list(dict.fromkeys([*lineage, of(texts, notes).digest])))
 

@@ -104,7 +104,7 @@ def _vault_gap(context: Context, current: Mapping[str, Any]) -> Gap | None:
 
 
 def _works(record: Mapping[str, Any], values_only: bool) -> list[Work]:
-    """Return what a release would replace. An older record has only its commit."""
+    """Return the git work behind the running release. A record of 2.0 names only a commit."""
     code = decode(Work, record.get("code_work") or {"commit": record.get("commit") or ""})
     files = decode(Work, record.get("files_work") or {})
     if files.commit and values_only:

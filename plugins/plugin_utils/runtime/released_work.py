@@ -58,7 +58,7 @@ class Work:
             return Relation.HAS
         if found is Relation.UNKNOWN or git.has_commit(clone.top, self.needed):
             return found
-        # A squash of commits that this clone has never seen would change one of their files.
+        # This clone may have the released commits squashed, if a later commit changes their files.
         is_touched = any(_mark(path) in self.files for path, _blob in clone.changes(later))
         return Relation.UNKNOWN if is_touched else Relation.LACKS
 
