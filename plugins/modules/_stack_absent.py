@@ -298,6 +298,8 @@ def remove_volumes(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         for volume in (engine.get("/volumes", filters=stack_filter(stack)).get("Volumes") or [])
     ]
     names += [name for name, labels in every.items() if labels.get(saved_copies.LABEL) == stack]
+    # Replaced copies go first, because only their volume's label shows whose they are.
+    names[:0] = [copy for name in names if (copy := f"{name}.before.{mounts.LOADED}") in every]
     # The volumes of earlier stacks and of the registry are listed too, as nothing else shows them.
     kept = [name for name in named_volumes(every) if keep or name not in names]
     left = [f"{name} on {node}" for name in kept]

@@ -465,7 +465,7 @@ def _plan_volume(
             if (others := _containers(peer, name))
         ]
         # Replaced copies share one name, so that rehearsals do not fill the disk.
-        stamp = "load" if request.is_copy and last.get("is_copy") else request.stamp
+        stamp = mounts.LOADED if request.is_copy and last.get("is_copy") else request.stamp
         aside = f"{mounts.volume_stem(name)}.before.{stamp}"
         result.hosts.setdefault(node.name, []).append(
             {

@@ -19,6 +19,7 @@ MOVABLE = "monsterstack.swarm.movable"
 # Every node mounts the shared storage at SHARED_ROOT; the names of its volumes end with SHARED.
 SHARED_ROOT = "/mnt/shared"
 SHARED = "-shared"
+LOADED = "load"  # in NAME.before.load, the copy of another stack's data that a load has replaced
 # Types of file systems that several nodes can mount at once.
 NETWORK_TYPES = ("nfs", "cifs", "smb", "ceph", "glusterfs", "fuse.", "lustre", "gfs2", "ocfs2")
 # Folders and files that every Linux host has, with what a container expects there.

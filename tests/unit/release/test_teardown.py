@@ -205,6 +205,14 @@ def test_every_remaining_volume_is_reported(keep: bool, check: bool) -> None:
     assert told["removed"] == ([] if keep else [f"volume mine_data on {node}"])
 
 
+def test_a_replaced_copy_is_removed_with_its_volume_and_replaced_own_data_stays():
+    params = {"stack": "mine", "gone": True, "keep": False, "timeout": 1}
+    disk, kept = Disk(), ["mine_data.before.20270109T120000Z", "shop_data.before.load"]
+    disk.volumes |= dict.fromkeys(["mine_data.before.load", *kept], "")
+    _stack_absent.remove_volumes(SimpleNamespace(check_mode=False, params=params), disk)
+    assert [name for name in disk.volumes if ".before." in name] == kept
+
+
 def test_role_variables_cannot_bypass_the_confirmation(tmp_path: Path) -> None:
     typed = ("stack_name=shop", "stack_keep_volumes=false", "stack_gone=true", "stack_alone=false")
     done = Stage(tmp_path, {}).play(
