@@ -158,7 +158,7 @@ def run_job(job: str, dry: bool) -> list[str]:
 def back_up_stack(stack: str, dry: bool) -> dict[str, Any]:
     if not dry:
         progress.event(f"backing up {stack}")
-        with job_progress.following():
+        with job_progress.following(is_child=True):
             node_program.program("stack", stack)
     return {"changed": True}
 

@@ -527,7 +527,7 @@ def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
                 progress.event(
                     f"copying {wanted['name']}" if wanted.get("upgrade") else f"fetching {what}"
                 )
-                with job_progress.following():
+                with job_progress.following(is_child=True):
                     stage(engine, wanted, folder, module.params["program"])
             elif state == "replaced":
                 progress.event(f"moving the new data into {wanted['name']}")

@@ -17,23 +17,27 @@ FILE = Path("/run/swarm-backup.progress")  # the program's progress.py writes it
 POLL_SECONDS = 2.0
 
 
-def current() -> str:
-    """Return the running job's volume, step and size, or "". A killed job leaves its file."""
+def current(is_child: bool = False) -> str:
+    """Return the running job's volume, step and size, or "". A killed job leaves its file.
+
+    With `is_child`, the caller has started its job itself, and waits for that of any other session.
+    """
     with suppress(OSError, ValueError, LookupError, TypeError):
         noted = json.loads(FILE.read_text("utf-8"))
-        os.kill(noted["pid"], 0)
-        return str(noted["text"])
+        is_other = os.getsid(noted["pid"]) != os.getsid(0)
+        text = str(noted["text"])
+        return f"waiting for a backup job ({text})" if is_child and is_other else text
     return ""
 
 
 @contextmanager
-def following() -> Iterator[None]:
+def following(is_child: bool = False) -> Iterator[None]:
     """Make the job's step the module's status, also that of another job which has the lock."""
     ended = threading.Event()
 
     def follow() -> None:
         while not ended.wait(POLL_SECONDS):
-            progress.status(current())
+            progress.status(current(is_child))
 
     thread = threading.Thread(target=follow, daemon=True)
     with suppress(RuntimeError):  # no thread is left

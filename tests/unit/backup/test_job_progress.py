@@ -2,6 +2,7 @@
 
 import json
 import os
+import subprocess
 import threading
 
 import pytest
@@ -28,6 +29,12 @@ def test_only_a_running_job_has_a_step(file, text):
     if text:
         file.write_text(text)
     assert job_progress.current() == ""
+
+
+def test_the_step_of_a_job_that_holds_up_ours_is_shown_as_a_wait(file):
+    with subprocess.Popen(["cat"], stdin=subprocess.PIPE, start_new_session=True) as other:
+        file.write_text(json.dumps({"pid": other.pid, "text": STEP}))
+        assert job_progress.current(is_child=True) == f"waiting for a backup job ({STEP})"
 
 
 @pytest.mark.parametrize(
