@@ -93,7 +93,8 @@ class ActionModule(ControllerAction):
         ]
         if cluster:
             here = self._with_stated(here, wanted, task_vars)
-        plan = credentials.make_plan(cluster, use, here, wanted, hosts, info.get("secrets") or ())
+        secrets, serves_own = info.get("secrets") or (), bool(info.get("edge", {}).get("is_given"))
+        plan = credentials.make_plan(cluster, use, here, wanted, hosts, secrets, serves_own)
         if wrong and not args["ending"]:
             # These errors replace the ones about missing files.
             plan.errors = [

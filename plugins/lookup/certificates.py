@@ -58,7 +58,8 @@ options:
   running:
     description:
       - Names of the secrets that a running edge has. Where there are some and this controller has
-        no CA, none is made, since browsers trust the other one.
+        no CA, none is made, since browsers trust the other one. An edge that serves your own
+        certificates is the exception.
     type: list
     elements: str
     default: []
@@ -94,6 +95,7 @@ from ..module_utils.edge import certificates
 from ..module_utils.edge.certificates import CertificateError, Pair
 from ..module_utils.engine.private_files import private, write
 from ..module_utils.stackfile.route_values import typed
+from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.runtime import ignored_folders
 
 CA = "edge_ca"
@@ -110,7 +112,8 @@ class LookupModule(LookupBase):
         if not certificates.HAS_CRYPTOGRAPHY:
             raise AnsibleError(lacking("certificates", "cryptography"))
         self.set_options(var_options=variables, direct=kwargs)
-        self._dry = bool((variables or {}).get("ansible_check_mode"))
+        self._variables = variables or {}
+        self._dry = bool(self._variables.get("ansible_check_mode"))
         self._now = datetime.datetime.now(datetime.UTC)
         terms = [typed(str(name)) for name in terms]
         if self.get_option("given"):
@@ -201,7 +204,7 @@ class LookupModule(LookupBase):
         if pair := self._known_ca():
             return pair
         folder = Path(self.get_option("folder"))
-        if self.get_option("running"):
+        if self.get_option("running") and not self._serves_own():
             raise AnsibleError(
                 "edge: browsers trust a private CA that the controller does not have. Bring "
                 f"{CA}.key and {CA}.pem from the controller that has them to {folder}, or give "
@@ -210,6 +213,11 @@ class LookupModule(LookupBase):
                 "must then trust."
             )
         return self._store(folder, CA, certificates.make_ca("CA of the edge", self._now))
+
+    def _serves_own(self) -> bool:
+        """Return whether the running edge has the user's certificates."""
+        hosts = Context(self._loader, self._templar, self._variables).hosts
+        return bool(hosts.facts(hosts.primary).get("edge", {}).get("is_given"))
 
     def _load(self, folder: Path, name: str) -> Pair | None:
         try:

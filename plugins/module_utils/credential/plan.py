@@ -142,10 +142,12 @@ def make_plan(
     wanted: Wanted,
     hosts: Collection[str] = (),
     secrets: Collection[str] = (),
+    serves_own: bool = False,
 ) -> Plan:
     """Plan which credentials are missing or kept; `cluster_id` is None without a cluster.
 
     `hosts` are the inventory's addresses, and `secrets` the full names of Swarm's secrets.
+    `serves_own` says that the running edge has the user's certificates, and so depends on no CA.
     """
     plan = Plan()
     known = [*VARIABLES, *wanted.secrets]
@@ -173,7 +175,7 @@ def make_plan(
     there = set(here.files) | set(plan.given)
     lost = [name for name in _needed(use, wanted, plan.given) if name not in there]
     # Only a release of the edge needs its CA, but an error should list all missing files at once.
-    if wanted.stack == EDGE or (lost and not wanted.new):
+    if not serves_own and (wanted.stack == EDGE or (lost and not wanted.new)):
         lost += [name for name in _edge_ca(use, here) if name not in there]
     ours = use.get(wanted.stack) or {}
     kept = {name: ours[name][-1] for name in wanted.lasting if name in ours and name not in there}

@@ -120,12 +120,14 @@ class Controller:
         ending: bool = False,
         stack: str = "monsterstack",
         stacks_dir: Path = PROJECT / "stacks",
+        edge: Any = None,
     ) -> subprocess.CompletedProcess[str]:
         variables = {
             "ansible_connection": "local",
             "preflight_host": {
                 "stacks": STACKS if stacks is None else stacks,
                 "secrets": list(secrets),
+                **({"edge": edge} if edge else {}),
             },
             "preflight_plan": {
                 "exists": exists,
@@ -455,6 +457,15 @@ def test_all_missing_credentials_are_reported_at_once(controller: Controller) ->
     )
     assert "edge_ca.key, edge_ca.pem. Nothing was changed" in said
     assert controller.run(stacks=EDGE, secrets=IDLE, given=VALUES).returncode == 0
+
+
+@pytest.mark.extended
+def test_an_edge_with_the_users_certificates_can_change_to_a_new_private_ca(controller):
+    secrets = [*IDLE, *EDGE["edge"]["services"]["files"]["secrets"]]
+    given, edge = {**VALUES, **NAMED}, {"is_given": True}
+    done = controller.run(stacks=EDGE, secrets=secrets, given=given, stack="edge", edge=edge)
+    assert done.returncode == 0, done.stdout
+    assert (controller.credentials / "edge_ca.pem").exists()
 
 
 def test_the_edge_can_be_removed_from_the_controller_that_made_it(controller: Controller) -> None:
