@@ -107,7 +107,7 @@ class Deriver:
     def _names(self, name: str) -> list[str]:
         """Return the names that decide. A database's name or user is no secret under any name."""
         uses = sorted(self.uses.get(name, ()))
-        return uses if uses and all(map(_ACCOUNT.fullmatch, uses)) else [name, *uses]
+        return uses if names_account(uses) else [name, *uses]
 
     def _is_secret(self, name: str, value: str) -> bool:
         is_named = any(_names_secret(one, value) for one in self._names(name))
@@ -171,6 +171,11 @@ class Deriver:
             return url[0]
         new = self._secrets[old] = self._secrets.get(old) or self._like(name, old)
         return url[0].replace(f":{old}@", f":{new}@")
+
+
+def names_account(uses: Collection[str]) -> bool:
+    """Return whether a value only serves as a database's name or user."""
+    return bool(uses) and all(map(_ACCOUNT.fullmatch, uses))
 
 
 def _is_about_secret(name: str, value: str) -> bool:

@@ -34,7 +34,7 @@ def uses_of(plain: PlainStack) -> dict[str, set[str]]:
                 uses[variable].add(name)
     declared = as_mapping(plain.read.document.get("secrets"))
     for body in running.values():
-        for key, name in _through_files(as_mapping(body)):
+        for key, name in through_files(as_mapping(body)):
             secret = as_mapping(declared.get(key))
             file = Path(str(secret.get("file")))
             uses[str(secret.get("environment") or name_of_file(file))].add(name)
@@ -54,7 +54,7 @@ def _written(body: Mapping[str, Any], services: Mapping[str, Any]) -> Iterator[t
     yield from ((name, key.replace("-", "_")) for key, name in _AFTER_OPTION.findall(command))
 
 
-def _through_files(body: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def through_files(body: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield each secret whose path a variable such as POSTGRES_PASSWORD_FILE has."""
     paths = {
         os.path.join("/run/secrets", as_mapping(one).get("target") or source_of(one)): source_of(

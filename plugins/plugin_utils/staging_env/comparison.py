@@ -11,15 +11,17 @@ from functools import cached_property
 
 from ...module_utils.model.passwords import PLACEHOLDER
 from ...module_utils.model.secret_names import is_password
-from ...module_utils.stackfile import exposure, routes
+from ...module_utils.stackfile import compose, exposure, routes
+from ...module_utils.stackfile.database_folders import holds_database
 from ...module_utils.stackfile.dotenv import read_dotenv
 from ...module_utils.stackfile.job_entries import JobCommand
 from ...module_utils.stackfile.postgres_proxy import MEMBERS_NETWORK, PROXY
 from ...module_utils.stackfile.schema import as_list, as_mapping, networks_of, pairs, source_of
 from ..env import secret_marks
-from ..env.derived_values import UNSET
+from ..env.derived_values import UNSET, names_account
 from ..env.project_code import ProjectCode
 from ..env.secret_marks import Marks
+from ..env.variable_uses import through_files
 from ..stackfile import env_files
 from ..stackfile.env_files import Stored
 from ..stackfile.env_text import Format
@@ -73,6 +75,18 @@ class Rendered:
         return ProjectCode.of(self.plain, self.stored)
 
     @cached_property
+    def _databases(self) -> set[str]:
+        """The services that are databases. A built one shows that by the folder of its data."""
+        with suppress(compose.ComposeError):  # the lint reports that
+            return {
+                name
+                for name, service in compose.parse(self.plain.read.document).services.items()
+                if exposure.is_database(service.image)
+                or any(holds_database(service, volume) for volume in service.volumes)
+            }
+        return set()
+
+    @cached_property
     def values(self) -> list[Value]:
         return [*self._settings(), *self._secrets(), *self._files()]
 
@@ -100,7 +114,7 @@ class Rendered:
             str(value)
             for document in self.plain.project.documents.values()
             for service, body in as_mapping(document.get("services")).items()
-            if exposure.is_database(str(self.services.get(service, {}).get("image") or ""))
+            if service in self._databases
             for name, value in pairs(as_mapping(body).get("environment")).items()
             if is_password(name) and "$" not in str(value)
         }
@@ -139,7 +153,10 @@ class Rendered:
 
     def _secrets(self) -> Iterator[Value]:
         read = self.plain.read
+        uses = [use for body in self.services.values() for use in through_files(body)]
         for name, content in {**read.build_secrets, **read.secrets}.items():
+            if names_account([variable for key, variable in uses if key == name]):
+                continue
             text = content.strip() if isinstance(content, str) else content["base64"]
             if text != UNSET and not PLACEHOLDER.search(text):
                 yield Value(name, text, Marks({text}, secret_marks.of_value("", text).addresses))

@@ -106,6 +106,17 @@ def test_only_a_fixed_password_of_the_own_database_may_be_equal(tmp_path, writte
     assert compare(Rendered("try", *files), Rendered("shop", *files)) == expected
 
 
+def test_a_built_database_may_have_its_fixed_password_and_its_users_file_in_common(tmp_path):
+    db = {
+        "image": "own:1",
+        "volumes": ["data:/var/lib/postgresql"],
+        "secrets": ["a"],
+        "environment": {"POSTGRES_PASSWORD": "postgres", "POSTGRES_USER_FILE": "/run/secrets/a"},
+    }
+    files = read(tmp_path, db, secrets={"a": {"file": "login.txt"}}, volumes={"data": {}})
+    assert compare(Rendered("try", *files), Rendered("shop", *files)) == {}
+
+
 def test_a_jobs_command_is_compared(tmp_path):
     files, jobs = read(tmp_path, {}), {"ping": JobCommand("db", ["curl", "https://example.org"])}
     stacks = (Rendered(name, *files, commands=jobs) for name in ("try", "shop"))
