@@ -3,7 +3,8 @@ bugfixes:
   - >-
     Edge - a cluster that has only had your own certificates can change to the private CA without ``--new-credentials``.
   - >-
-    Releases - an inventory that has lost its list ``stacks`` no longer releases the example application beside the project's stacks.
+    Releases - an inventory that has lost its list ``stacks`` no longer releases the example application in place of the project's own stacks.
+    A project that has its own folder ``stacks`` and wants the example lists it, or names it with ``--stack monsterstack``.
   - >-
     Staging - ``teardown --volumes`` also deletes ``NAME.before.load``, the previous copy of production's data.
   - >-

@@ -24,7 +24,7 @@ from ..module_utils.preflight.refusals import (
     refusals,
     tags_services,
 )
-from ..module_utils.preflight.stacks import check_asked
+from ..module_utils.preflight.stacks import check_asked, check_unlisted
 from ..module_utils.preflight.variables import check_inputs, check_own, check_typed, stack_names
 from ..module_utils.preflight.words import Word, check_words
 from ..module_utils.release import inputs
@@ -132,7 +132,11 @@ class ActionModule(ControllerAction):
                 self._stack_file().run([""], task_vars, all=True)  # judges the file of each
             inherited = "stack" in task_vars and "stack" not in typed
             of_all = of_all_stacks()
-            if findings := check_asked(listed, typed, run or (), of_all, inherited, bool(limit)):
+            findings = check_asked(listed, typed, run or (), of_all, inherited, bool(limit))
+            if not (entries or "stack" in task_vars):
+                own = stack_names(["stacks"])
+                findings += check_unlisted(own, words["stack"].default, run or ())
+            if findings:
                 return printing.refuse(self, rejections("stack-choice", findings))
             reading = bool(unknown) or operation in READING_THE_STACK or tags_services(typed)
             asked = asked_stack(task_vars, words["stack"].default, self._templar)

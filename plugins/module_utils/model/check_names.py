@@ -112,7 +112,7 @@ CHECKS: dict[str, Check] = {
             "inventory-variables": "a misspelt variable, or an invalid or contradictory value",
             "inventory-edge": "a virtual IP or a group `edge` that does not fit the edge",
             "project-owner": "a change to another project's stack, or to its cluster's settings",
-            "stack-choice": "several stacks where the run needs one",
+            "stack-choice": "a run that does not say which stack it needs",
             "stack-updates": "nothing; it warns of an update that waits for its command",
             "build-secrets": "nothing; it warns of secrets that a `.dockerignore` does not list",
             "stack-files": "a stack file or definition.yml that is missing or invalid",

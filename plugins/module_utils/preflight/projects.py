@@ -60,8 +60,7 @@ class Request:
     """What a run is about to do.
 
     It changes `stacks`, and with `changes_cluster` the cluster's settings or nodes. With
-    `releases` it deploys the stacks, with routes for `hosts`. `is_example` says that nobody has
-    named a stack, so that the run falls back on the example application.
+    `releases` it deploys the stacks, with routes for `hosts`.
     """
 
     project: str
@@ -70,7 +69,6 @@ class Request:
     changes_cluster: bool = False
     releases: bool = False
     takes_over: bool = False
-    is_example: bool = False
 
 
 def check_owners(state: Ownership, request: Request) -> list[Finding]:
@@ -78,7 +76,7 @@ def check_owners(state: Ownership, request: Request) -> list[Finding]:
     project, state = request.project, taken_over(state, request)
     if (request.changes_cluster or EDGE in request.stacks) and state.is_guest(project):
         return [_guest_error(state)]
-    findings = _example_errors(state, request)
+    findings = []
     for stack in request.stacks:
         if (owner := state.owner_of(stack)) not in (None, project):
             remedy = (
@@ -126,22 +124,6 @@ def taken_over(state: Ownership, request: Request) -> Ownership:
     if not request.takes_over:
         return state
     return replace(state, records={**state.records, **new_records(state, request)})
-
-
-def _example_errors(state: Ownership, request: Request) -> list[Finding]:
-    """Reject the example's first release beside a project's stacks: their list has been lost."""
-    others = sorted({*state.running} & {*state.records})
-    is_new = bool({*request.stacks} - {*state.running})
-    if not (request.is_example and request.releases and is_new and others):
-        return []
-    text = "the inventory lacks this list, so the run would release the example application "
-    text += f"beside {', '.join(others)}"
-    remedy = (
-        "Restore the list in group_vars/all of the inventory, such as: "
-        f"stacks: [{others[0]}, {EDGE}]\n"
-        f"To release the example, add -e stack={request.stacks[0]}"
-    )
-    return [error("stacks", text, remedy)]
 
 
 def _guest_error(state: Ownership) -> Finding:

@@ -125,6 +125,19 @@ def check_asked(
     return findings
 
 
+def check_unlisted(own: Collection[str], example: str, run: Collection[str]) -> list[Finding]:
+    """Report a release or a lint that names no stack, and would take the example for the `own`."""
+    if not own or example in own or not {"site.yml", "rolling_update.yml", "lint.yml"} & set(run):
+        return []
+    text = "the inventory lacks this list, so the run would take the example application in "
+    text += f"place of {', '.join(sorted(own))}"
+    remedy = (
+        f"Restore `{LIST}: [{min(own)}, edge]` and `stacks_dir: stacks` in group_vars/all of the "
+        f"inventory. For the example, add -e stack={example}"
+    )
+    return [error(LIST, text, remedy)]
+
+
 def _check(where: str, given: Mapping[str, Any]) -> list[Finding]:
     findings: list[Finding] = []
     for key in [str(one) for one in given if one not in KEYS]:

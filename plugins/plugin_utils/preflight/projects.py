@@ -74,7 +74,6 @@ class Projects:
             changes_cluster=changes_cluster,
             releases=releases,
             takes_over=flag(values, "take_over"),
-            is_example="stack" not in values and not context.listed,
         )
 
     @property

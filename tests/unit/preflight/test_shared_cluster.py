@@ -58,8 +58,6 @@ ACCEPTED = {
     "a guest without a name": (SHARED, deploy("", "wiki"), {"wiki": ""}),
     "a name that is free again": (SHARED, deploy("a", "gone"), {"gone": "a"}),
     "a path of its own host": (SHARED, deploy("a", "api", "shop.test"), {"api": "a"}),
-    "the example beside unnamed stacks": (EARLIER, deploy("", "demo", is_example=True), {}),
-    "an example that runs": (SHARED, deploy("b", "blog", is_example=True), {}),
     "stopping records nothing": (SHARED, Request("a", ["shop"]), {}),
     "a moved stack": (SHARED, deploy("b", "shop", "shop.test", takes_over=True), {"shop": "b"}),
     "a new owner leaves the others' stacks": (
@@ -83,8 +81,6 @@ REJECTED = {
     "an earlier project's stack": (EARLIER, deploy("b", "shop"), "stack shop"),
     "the teardown of a guest's stack": (SHARED, Request("a", ["blog"]), "stack blog"),
     "a name with volumes left": (SHARED, deploy("a", "old"), "stack old"),
-    "the example after a lost list": (SHARED, apply("a", "demo", is_example=True), "stacks"),
-    "the example after an emptied file": (SHARED, deploy("", "demo", is_example=True), "stacks"),
     "a host": (SHARED, deploy("b", "wiki", "SHOP.test"), "SHOP.test"),
     "a host under a wildcard": (SHARED, deploy("b", "wiki", "a.shop.test"), "a.shop.test"),
     "a wildcard over a host": (SHARED, deploy("a", "wiki", "*.test"), "*.test"),

@@ -10,6 +10,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.stack
     check_pins,
     check_routes,
     check_together,
+    check_unlisted,
     read_stacks,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
@@ -109,6 +110,20 @@ def test_limit_with_several_stacks_is_rejected_unless_one_is_named() -> None:
 def test_a_default_stack_together_with_a_stack_list_is_rejected() -> None:
     (text,) = texts(check_asked(["shop"], [], ["site.yml"], of_all_stacks(), inherited=True))
     assert text.startswith("error stack: the inventory has a list of stacks too")
+
+
+@pytest.mark.parametrize(
+    ("own", "playbook", "is_rejected"),
+    [
+        (["shop"], "site.yml", True),
+        (["shop"], "lint.yml", True),
+        (["shop"], "maintenance.yml", False),
+        (["shop", "monsterstack"], "site.yml", False),
+        ([], "rolling_update.yml", False),
+    ],
+)
+def test_the_example_never_takes_the_place_of_a_projects_stacks(own, playbook, is_rejected):
+    assert bool(check_unlisted(own, "monsterstack", [playbook])) == is_rejected
 
 
 def test_two_stacks_cannot_publish_the_same_port() -> None:
