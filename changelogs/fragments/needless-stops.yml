@@ -9,3 +9,5 @@ bugfixes:
     Staging - ``teardown --volumes`` also deletes ``NAME.before.load``, the previous copy of production's data.
   - >-
     Backups - a restore or a load that waits for a running backup says so, instead of showing that backup's steps as its own.
+  - >-
+    Credentials - a wrong vault password gets a message with the file and the remedy.

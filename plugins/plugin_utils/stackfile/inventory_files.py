@@ -3,15 +3,24 @@
 """Load an inventory's group_vars and host_vars first, because Ansible's error names no file."""
 
 import os
+import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleOptionsError, AnsibleParserError
 from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import AnsibleVaultError
 
 from .. import _compat
 from .inventory_syntax import encoding_error, syntax_error
+
+_FOR_ALL = re.compile(r"/group_vars/all[/.]")
+LOCKED = (
+    "no vault password of this run opens it. Put the project's current password into the file "
+    "that ansible.cfg names as vault_password_file, or type it with -J. If a colleague has "
+    "changed the password, get the new one from them, and run git pull."
+)
 
 
 def load(loader: DataLoader, variables: Mapping[str, Any]) -> None:
@@ -32,8 +41,10 @@ def load(loader: DataLoader, variables: Mapping[str, Any]) -> None:
             raise AnsibleOptionsError(
                 message or f"{place}: it is invalid YAML. Correct it."
             ) from None
-        except AnsibleError:
-            continue  # Ansible reports a vault that it cannot open, if the run needs that
+        except AnsibleError as problem:
+            if isinstance(problem, AnsibleVaultError) and _FOR_ALL.search(file):
+                raise AnsibleOptionsError(f"{file}: {LOCKED}") from None
+            continue  # Ansible reports another host's vault, if the run needs that
         if content and not isinstance(content, Mapping):
             raise AnsibleOptionsError(f"{file}: it has no variables. Write each as NAME: VALUE.")
 

@@ -55,10 +55,16 @@ def test_an_error_in_a_vault_has_its_line_and_no_value(load, text):
     assert "hunter2" not in str(raised.value)
 
 
+@pytest.mark.parametrize("secrets", [[], [("default", VaultSecret(b"outdated"))]])
+def test_a_vault_that_the_password_does_not_open_is_named(load, secrets):
+    with pytest.raises(AnsibleOptionsError, match=r"locked\.yml: no vault password"):
+        load("group_vars/all/locked.yml", VaultLib(SECRET).encrypt("a: 1"), secrets=secrets)
+
+
 def test_files_that_ansible_accepts_or_does_not_read_pass(tmp_path, load):
     load("group_vars/workers.yml", b"```")
     load("group_vars/managers.yml", b"")
-    load("group_vars/all/locked.yml", VaultLib(SECRET).encrypt("a: 1"), secrets=[])
+    load("host_vars/m1.yml", VaultLib(SECRET).encrypt("a: 1"), secrets=[])
     (tmp_path / "hosts.yml").write_text("all: {vars: {a: !vault x, b: 1, b: 2}}")
     assert inventory_syntax.in_hosts_files([tmp_path]) == ""
 
