@@ -17,7 +17,7 @@ from typing import Any
 from ansible import context
 from ansible.module_utils._internal._secrets import _secret_masker
 from ansible.parsing.dataloader import DataLoader
-from ansible.parsing.vault import VaultSecretsContext
+from ansible.parsing.vault import VaultLib, VaultSecretsContext
 from ansible.playbook.role_include import IncludeRole
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import action_loader
@@ -50,6 +50,12 @@ def run_passwords() -> dict[str, Any]:
     secrets = VaultSecretsContext.current().secrets
     vault = [(label, os.fsdecode(secret.bytes)) for label, secret in secrets]
     return {"ssh": typed.password, "become": typed.become_pass, "vault": vault}
+
+
+def run_vault() -> VaultLib | None:
+    """Return the vault with the passwords that ansible-playbook has read, if there are any."""
+    secrets = getattr(VaultSecretsContext.current(optional=True), "secrets", None)
+    return VaultLib(secrets) if secrets else None
 
 
 def detach_display() -> None:
@@ -137,7 +143,7 @@ def task_variables(task: Any, host: str) -> dict[str, Any]:
 
 def host_variables(hostvars: Any, host: str) -> dict[str, Any]:
     """Return `hostvars[host]`, unevaluated."""
-    return dict(hostvars.raw_get(host))
+    return dict(hostvars.raw_get(host) if hasattr(hostvars, "raw_get") else hostvars[host])
 
 
 def run_action(

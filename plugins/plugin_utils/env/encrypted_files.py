@@ -11,6 +11,8 @@ from typing import Any
 
 import yaml
 from ansible import constants
+from ansible.errors import AnsibleError
+from ansible.parsing.vault import match_encrypt_secret
 
 from ...module_utils.preflight.command_line import has_braces
 from .. import _compat
@@ -100,14 +102,28 @@ def check_place(path: Path) -> None:
 
 
 def _vault(action: str, text: str, project: Path | None) -> str:
-    """Run ansible-vault, and return its output. Raises ValueError."""
-    command = [sys.executable, "-P", "-m", "ansible", "vault", action, "--output=-"]
-    variables = dict(os.environ)
+    """Encrypt or decrypt as ansible-vault does. Raises ValueError."""
     if project:
-        variables = {k: v for k, v in variables.items() if not k.startswith("ANSIBLE_VAULT_")}
-        variables["ANSIBLE_CONFIG"] = str(project / "ansible.cfg")
-    else:
-        command += _own_password(action)
+        return _run_ansible_vault(action, text, project)
+    if not (vault := _compat.run_vault()):
+        raise ValueError(
+            "this needs the vault password. Add --vault-password-file FILE, or set "
+            "vault_password_file in your ansible.cfg file."
+        )
+    try:
+        if action == "decrypt":
+            return str(vault.decrypt(text).decode())
+        label, secret = match_encrypt_secret(vault.secrets, _encrypting_label())
+        return str(vault.encrypt(text, secret, label).decode())
+    except AnsibleError as problem:
+        raise ValueError(f"ansible-vault cannot {action} the file: {problem.message}") from None
+
+
+def _run_ansible_vault(action: str, text: str, project: Path) -> str:
+    """Use the password that another project's ansible.cfg names. Raises ValueError."""
+    command = [sys.executable, "-P", "-m", "ansible", "vault", action, "--output=-"]
+    variables = {k: v for k, v in os.environ.items() if not k.startswith("ANSIBLE_VAULT_")}
+    variables["ANSIBLE_CONFIG"] = str(project / "ansible.cfg")
     # Ansible would print its diagnostics before the file's text.
     variables |= {"ANSIBLE_VERBOSITY": "0", "ANSIBLE_DEBUG": "false"}
     done = subprocess.run(
@@ -135,16 +151,14 @@ def _password_sources() -> list[str]:
     return [str(source) for source in (*_typed_sources(), *configured) if source]
 
 
-def _own_password(action: str) -> list[str]:
-    """Return the options for this run's password files. Raises ValueError."""
-    typed, sources = _typed_sources(), _password_sources()
+def _encrypting_label() -> str:
+    """Return the vault ID for new files. Raises ValueError for a password that was only typed."""
+    sources = _password_sources()
+    # A mistyped password would encrypt a new file unnoticed.
     if not sources or any(one.rpartition("@")[2] == "prompt" for one in sources):
         raise ValueError(
             "this needs the vault password in a file. Add --vault-password-file FILE, or set "
             "vault_password_file in your ansible.cfg file."
         )
-    options = [f"--vault-id={one}" for one in typed]
-    if action == "encrypt" and not constants.DEFAULT_VAULT_ENCRYPT_IDENTITY:
-        label = sources[0].rpartition("@")[0] or constants.DEFAULT_VAULT_IDENTITY
-        options.append(f"--encrypt-vault-id={label}")
-    return options
+    label = sources[0].rpartition("@")[0] or constants.DEFAULT_VAULT_IDENTITY
+    return str(constants.DEFAULT_VAULT_ENCRYPT_IDENTITY or label)
