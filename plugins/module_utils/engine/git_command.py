@@ -61,6 +61,8 @@ def tracked(folder: Path, *words: str | Path) -> list[str]:
 def ignored(folder: Path) -> list[str]:
     """Return the ignored files and whole ignored folders below a folder; none without git."""
     words = ("--others", "--ignored", "--exclude-standard", "--directory")
+    with suppress(GitError):
+        return _names(output(folder, "ls-files", "-z", *words))
     with suppress(GitError, OSError), any_repository(folder) as options:
         return _names(output(folder, *options, "ls-files", "-z", *words))
     return []

@@ -12,9 +12,9 @@ import posixpath
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path
 from typing import Any
 
@@ -53,6 +53,15 @@ _BUILDS = re.compile(
 _INDEXES = ("index.html", "index.htm", "index.php")
 
 
+class Contexts:
+    """Reads each context once for all of a stack's builds, because many services may share one."""
+
+    def __init__(self) -> None:
+        self.sources = cache(Sources)
+        self.ignored = cache(git_command.ignored)
+        self.kept_from_git = cache(kept_from_git)
+
+
 @dataclass(frozen=True)
 class Build:
     """A service's build, and the files that stay out of it.
@@ -64,6 +73,7 @@ class Build:
     context: Path
     options: Api
     body: Api
+    contexts: Contexts = field(default_factory=Contexts)
 
     @cached_property
     def _dockerfile(self) -> Path:
@@ -86,7 +96,7 @@ class Build:
     def _code(self) -> str:
         commands = (str(self.body.get(key) or "") for key in ("entrypoint", "command"))
         started = (self._image.entrypoint, self._image.command)
-        return "\n".join([*commands, *started, *Sources(self.context).texts.values()])
+        return "\n".join([*commands, *started, *self.contexts.sources(self.context).texts.values()])
 
     @cached_property
     def _bundled(self) -> str:
@@ -95,7 +105,7 @@ class Build:
         runs = (_INSTALLS.sub("", step) for step in steps if step.startswith("RUN"))
         if not (any(map(_JAVASCRIPT.search, steps)) and any(map(_BUILDS.search, runs))):
             return ""
-        sources = Sources(self.context)
+        sources = self.contexts.sources(self.context)
         manifests = (file for file in sources.files if file.name == "package.json")
         texts = sources.texts | {file: _text(file) for file in manifests}
         return "\n".join(
@@ -128,7 +138,7 @@ class Build:
     @cached_property
     def env_paths(self) -> list[Path]:
         """The env files in the context that git may ignore, at any depth."""
-        ignored = git_command.ignored(self.context)
+        ignored = self.contexts.ignored(self.context)
         paths = {*self.context.glob(".env"), *self.context.glob(".env.*")}
         return sorted(paths.union(filter(_is_env_file, (self.context / name for name in ignored))))
 
@@ -140,7 +150,7 @@ class Build:
         """
         sent = self._sent(named)
         top = root if self.context.is_relative_to(root) else self.context
-        return dict(sent[path] for path in kept_from_git(sent, top))
+        return dict(sent[path] for path in self.contexts.kept_from_git(tuple(sent), top))
 
     def in_vault(self, named: Sequence[EnvFile], stored: Stored) -> dict[str, Format]:
         """Return the formats of the files that the vault has, and that .dockerignore lets in."""
@@ -270,7 +280,7 @@ class Build:
         built = [name for name in names if self._inlines(name) and name not in self._arguments]
         advice = self._argument_advice(built, relative)
         text = f"the image of {self.service} would get this clone's file, and not production's"
-        if not env_files.is_kept_from_git(path, stored.root):
+        if not self.contexts.kept_from_git((path,), stored.root):
             if built:  # a file in git has no secrets, and the services get the vault's values
                 remedy = f"Pass the values with `build.args`.{advice}"
                 yield error(str(path), f"{text} {', '.join(built)}", remedy, RULE)
@@ -318,7 +328,8 @@ class Build:
 
 def _names(code: str, relative: str) -> bool:
     """Return whether code names a file. A secret's own path in a container begins with /run/."""
-    mention = rf"""(?<=["'=/ ])(?<!/run/)(?<!/run/secrets/){re.escape(relative)}(?![\w.-])"""
+    name = re.escape(relative)  # a pattern that begins with a literal is searched much faster
+    mention = rf"""{name}(?<=["'=/ ]{name})(?<!/run/{name})(?<!/run/secrets/{name})(?![\w.-])"""
     return bool(re.search(mention, code))
 
 
@@ -356,13 +367,12 @@ def _is_env_file(path: Path) -> bool:
 
 def mount_opened(plain: PlainStack, stored: Stored) -> None:
     """Give each built service the files of values that its code opens, as secrets."""
-    stack = plain.read
+    stack, contexts = plain.read, Contexts()
     services = as_mapping(stack.document.get("services"))
     for name, options in stack.builds.items():
         body = as_mapping(services.get(name))
-        build = Build(
-            name, Path(os.path.normpath(plain.beside / options["context"])), options, body
-        )
+        context = Path(os.path.normpath(plain.beside / options["context"]))
+        build = Build(name, context, options, body, contexts)
         # A worker often runs the image that another service builds.
         users = [
             other
@@ -456,11 +466,11 @@ def guarded(
     def is_used(name: str) -> bool:
         return name in passed or uses(name)
 
-    result = dict(builds)
+    result, contexts = dict(builds), Contexts()
     findings: list[Finding] = []
     for service, options in builds.items():
         context = Path(os.path.normpath(stored.root / str(options.get("context", ""))))
-        build = Build(service, context, options, as_mapping(services.get(service)))
+        build = Build(service, context, options, as_mapping(services.get(service)), contexts)
         with suppress(ValueError):  # the build reports an invalid .dockerignore
             left_out = build.left_out(named, stored.root)
             if withheld := {*left_out, *build.unread(named)}:

@@ -2,9 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The checkout, the vault's revision and the changed variables that a release's record gets."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
@@ -12,7 +13,6 @@ from ...module_utils.engine.git_command import GitError
 from ...module_utils.images.build_contexts import ignore_file
 from ...module_utils.images.dockerignore import ignore_patterns, is_ignored
 from ...module_utils.images.resolution import changed_sources
-from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.model.api import Api
 from ...module_utils.model.codec import encode
 from ...module_utils.records.source import Source
@@ -21,6 +21,7 @@ from ...module_utils.release.comparison import Comparison
 from ...module_utils.release.config import StackConfig
 from ..runtime import git
 from ..runtime.released_work import Clone
+from ..runtime.variables import node_facts
 from . import source_hashes
 
 SUBJECT_LENGTH = 100
@@ -36,9 +37,10 @@ def record_options(
     inputs = variables.get("preflight_inputs", {}).get("stacks", {}).get(config.name)
     if not inputs:
         return options
+    clone = cache(partial(Clone.of, inputs["folder"], "revision" in inputs))
     if not config.recorded:
         options["revision"] = inputs.get("revision", {})
-        options |= _work("files_work", inputs, _value_paths(inputs, variables))
+        options |= _work("files_work", clone, inputs, _value_paths(inputs, variables))
     if config.values_only:
         return options
     source = checked_out(inputs["folder"]) or Source()
@@ -54,7 +56,8 @@ def record_options(
         options["source"] = encode(replace(source, sha256=source_hashes.of_builds(inputs)))
     if not config.recorded:
         is_built = "source" in options and "promoted_source" not in inputs
-        options |= _work("code_work", inputs, builds=inputs["build"].values() if is_built else ())
+        builds = inputs["build"].values() if is_built else ()
+        options |= _work("code_work", clone, inputs, builds=builds)
     return options
 
 
@@ -68,48 +71,54 @@ def _value_paths(inputs: Mapping[str, Any], variables: Mapping[str, Any]) -> lis
 
 
 def _work(
-    key: str, inputs: Mapping[str, Any], paths: Sequence[Path] = (), builds: Iterable[Api] = ()
+    key: str,
+    clone: Callable[[], Clone],
+    inputs: Mapping[str, Any],
+    paths: Sequence[Path] = (),
+    builds: Iterable[Api] = (),
 ) -> dict[str, Any]:
     """Return the option `key` with the checkout's work on these paths or builds, if git has it."""
-    contexts = [(Path(inputs["folder"], "../..", one["context"]).resolve(), one) for one in builds]
-
-    def counts(file: Path) -> bool:
-        is_read = any(file.is_relative_to(path) for path in paths)
-        return is_read or any(_is_sent(file, *context) for context in contexts)
-
     with suppress(GitError, OSError, ValueError):
-        work = Clone.of(inputs["folder"], "revision" in inputs).work(counts, paths)
-        return {key: encode(work)}
+        tests = [_sent_to(Path(inputs["folder"], "../..", one["context"]), one) for one in builds]
+
+        def counts(file: Path) -> bool:
+            return any(map(file.is_relative_to, paths)) or any(is_sent(file) for is_sent in tests)
+
+        return {key: encode(clone().work(counts, paths))}
     return {}
 
 
-def _is_sent(file: Path, context: Path, build: Api) -> bool:
-    """Return whether a build gets a file, which may be deleted. Raises OSError and ValueError."""
+def _sent_to(context: Path, build: Api) -> Callable[[Path], bool]:
+    """Return a test of whether a build gets a file, which may be deleted. Raises OSError."""
+    context = context.resolve()
     dockerfile = context / (build.get("dockerfile") or "Dockerfile")
-    if file == dockerfile.resolve():
-        return True
-    withheld = (context / name for name in build.get("withheld", ()))
-    if not file.is_relative_to(context) or any(map(file.is_relative_to, withheld)):
-        return False
-    listing = ignore_file(context, dockerfile)
+    withheld = [context / name for name in build.get("withheld", ())]
+    listing, recipe = ignore_file(context, dockerfile), dockerfile.resolve()
     text = listing.read_text("utf-8-sig", "replace") if listing.is_file() else ""
-    return not is_ignored(file.relative_to(context).as_posix(), ignore_patterns(text))
+    patterns = ignore_patterns(text)
+
+    def is_sent(file: Path) -> bool:
+        if not file.is_relative_to(context) or any(map(file.is_relative_to, withheld)):
+            return False
+        return not is_ignored(file.relative_to(context).as_posix(), patterns)
+
+    return lambda file: file == recipe or is_sent(file)
 
 
 def checked_out(stack_folder: str) -> Source | None:
     """Return the state of a stack's checkout, or None without a repository."""
-    if not (commit := git.head(stack_folder)):
+    commit, author, subject = git.describe_head(stack_folder)
+    if not commit:
         return None
-    subject = " ".join(git.subject(stack_folder).split())
-    author = git.author(stack_folder)[:SUBJECT_LENGTH]
-    return Source(commit, subject[:SUBJECT_LENGTH], git.has_edits(stack_folder), author=author)
+    subject, author = " ".join(subject.split())[:SUBJECT_LENGTH], author[:SUBJECT_LENGTH]
+    return Source(commit, subject, git.has_edits(stack_folder), author=author)
 
 
 def _host_facts(variables: Mapping[str, Any]) -> list[Api]:
     # The host of one of several stacks has its facts as a template, which hostvars cannot evaluate.
     groups = variables["groups"]
     nodes = [*groups["managers"], *groups.get("workers", ())]
-    return [variables["hostvars"][name].get(HOST_INFO) or {} for name in nodes]
+    return [node_facts(variables["hostvars"], name) for name in nodes]
 
 
 def _keeps_older_builds(

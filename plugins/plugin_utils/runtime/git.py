@@ -53,19 +53,12 @@ def head(stack_folder: str) -> str:
     return text(_project(stack_folder), "rev-parse", "--verify", "HEAD")
 
 
-def subject(stack_folder: str) -> str:
-    """Return the subject of the commit that a stack's files are checked out at."""
-    return _of_head(stack_folder, "%s")
-
-
-def author(stack_folder: str) -> str:
-    """Return the name of that commit's author."""
-    return _of_head(stack_folder, "%aN")
-
-
-def _of_head(stack_folder: str, placeholder: str) -> str:
-    words = ("log", "-1", "--no-show-signature", "--encoding=UTF-8", f"--format={placeholder}")
-    return os.fsencode(text(_project(stack_folder), *words)).decode(errors="replace")
+def describe_head(stack_folder: str) -> tuple[str, str, str]:
+    """Return that commit, its author's name and its subject."""
+    words = ("log", "-1", "--no-show-signature", "--encoding=UTF-8", "--format=%H%x00%aN%x00%s")
+    line = os.fsencode(text(_project(stack_folder), *words)).decode(errors="replace")
+    commit, author, subject = line.split("\0", 2) if line else ("", "", "")
+    return commit, author, subject
 
 
 def has_edits(stack_folder: str) -> bool | None:

@@ -2,17 +2,37 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Ansible's variables as a mapping for typed code."""
 
+from collections import ChainMap
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible.errors import AnsibleOptionsError, AnsibleUndefinedVariable
 from ansible.template import Templar
 
+from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.preflight.variables import is_result
 from .. import _compat
 
 # Large, and without templates: evaluating them would only copy them.
 PLAIN = ("groups", "hostvars")
+
+
+def node_facts(hostvars: Any, name: str) -> Mapping[str, Any]:
+    """Return a node's facts, if it has any. Reading them through `hostvars` would copy them all."""
+    facts = _compat.host_variables(hostvars, name).get(HOST_INFO) if name in hostvars else None
+    return (hostvars[name][HOST_INFO] if isinstance(facts, str) else facts) or {}
+
+
+class NodeVariables(dict[str, Mapping[str, Any]]):
+    """Stands for `hostvars[name]`. It gathers a node's variables once, and copies no facts."""
+
+    def __init__(self, hostvars: Any) -> None:
+        self._hostvars = hostvars
+
+    def __missing__(self, name: str) -> Mapping[str, Any]:
+        facts = node_facts(self._hostvars, name)
+        self[name] = ChainMap({HOST_INFO: facts} if facts else {}, self._hostvars[name])
+        return self[name]
 
 
 class Variables(Mapping[str, Any]):
