@@ -11,6 +11,7 @@
     preflight_release: true
     release_pull: "{{ tag is not defined }}"
     preflight_started: true
+    preflight_short: true
     preflight_routes: true
 
 - name: Record the project as the owner

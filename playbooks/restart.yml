@@ -7,6 +7,7 @@
     preflight_from_record: true
     preflight_cluster: true
     preflight_started: true
+    preflight_short: true
 
 - name: Restart the services
   hosts: swarm_primary

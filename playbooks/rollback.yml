@@ -10,6 +10,7 @@
     preflight_credentials: true
     preflight_release: true
     preflight_started: true
+    preflight_short: true
 
 # Chosen under the stack's lock, so that nobody else comes between; what is not recorded is refused there.
 - name: Deploy the earlier release

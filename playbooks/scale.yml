@@ -9,6 +9,7 @@
     preflight_credentials: true
     preflight_release: true
     preflight_started: true
+    preflight_short: true
     release_scaled: true
 
 - name: Scale the services

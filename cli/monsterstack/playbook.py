@@ -43,6 +43,12 @@ def run(request: Request, project: Project) -> NoReturn:
     os.execve(command[0], command, {**os.environ, **settings})
 
 
+def invocation(request: Request, project: Project) -> tuple[list[str], dict[str, str]]:
+    """Return the command line and the environment of a request, to run in the project's root."""
+    command = [find_program(), *_arguments(request, project)]
+    return command, os.environ | _settings(request, project)
+
+
 def find_program() -> str:
     """Prefer the Ansible that was installed with the command; pipx keeps it out of PATH."""
     folders = [os.path.dirname(os.path.realpath(sys.argv[0])), sysconfig.get_path("scripts")]

@@ -13,6 +13,7 @@ from ..module_utils.nodes.plan_types import Plan, Wishes, inventory_hosts
 from ..module_utils.nodes.quorum_recovery import Recovery, plan_recovery
 from ..plugin_utils.output import printing
 from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.runtime.variables import NodeVariables
 from ..plugin_utils.stackfile.selection import read_all, stack_pins
 
 SPEC: dict[str, Any] = {
@@ -41,7 +42,8 @@ class ActionModule(ControllerAction):
     spec = SPEC
 
     def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        hosts = inventory_hosts(task_vars, args)
+        hostvars = NodeVariables(task_vars["hostvars"])
+        hosts = inventory_hosts({"groups": task_vars["groups"], "hostvars": hostvars}, args)
         texts, unread = read_all(args["stacks_dir"]) if args["stacks_dir"] else ({}, [])
         other_pins, wrong = stack_pins(texts)
         unread += wrong

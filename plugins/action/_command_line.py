@@ -18,11 +18,10 @@ from ..module_utils.model.registries import check_own_registry
 from ..module_utils.preflight import command_line
 from ..module_utils.preflight.inventory import check_nobody
 from ..module_utils.preflight.refusals import (
-    READING_THE_STACK,
     Asked,
     Stack,
+    reads_stack,
     refusals,
-    tags_services,
 )
 from ..module_utils.preflight.stacks import check_asked
 from ..module_utils.preflight.variables import check_inputs, check_own, check_typed, stack_names
@@ -134,7 +133,7 @@ class ActionModule(ControllerAction):
             of_all = of_all_stacks()
             if findings := check_asked(listed, typed, run or (), of_all, inherited, bool(limit)):
                 return printing.refuse(self, rejections("stack-choice", findings))
-            reading = bool(unknown) or operation in READING_THE_STACK or tags_services(typed)
+            reading = bool(unknown) or reads_stack(operation, typed)
             asked = asked_stack(task_vars, words["stack"].default, self._templar)
             stack = Stack(asked.name)
             with contextlib.suppress(*([AnsibleError] if recorded else [])):

@@ -22,13 +22,14 @@ from ..module_utils.credential.plan import (
     Wanted,
 )
 from ..module_utils.engine.private_files import write
-from ..module_utils.model.addresses import HOST_INFO, reached_at
+from ..module_utils.model.addresses import reached_at
 from ..module_utils.model.check_names import rejections
 from ..plugin_utils.env.credential_migration import listed, migrated_folder, text_of
 from ..plugin_utils.output import printing
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.runtime import ignored_folders
 from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.runtime.variables import node_facts
 from ..plugin_utils.stackfile.secret_values import htpasswd, registry_htpasswd, secret_names
 
 REGISTRY_DEFAULTS = Path(__file__).resolve().parents[2] / "roles/registry/defaults/main.yml"
@@ -60,7 +61,7 @@ class ActionModule(ControllerAction):
         check_mode = bool(task_vars.get("ansible_check_mode"))
         # A locked manager may not report its cluster id.
         cluster = args["cluster_id"] if args["cluster_id"] not in ("", "unknown") else None
-        info = (task_vars["hostvars"].get(args["primary"]) or {}).get(HOST_INFO) or {}
+        info = node_facts(task_vars["hostvars"], args["primary"])
         use: InUse = credentials.in_use(info.get("stacks") or {}) if cluster else {}
         if cluster and args["ending"]:
             use = credentials.in_swarm(use, args["stack"], info.get("secrets") or [])

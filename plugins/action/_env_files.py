@@ -5,7 +5,7 @@
 import json
 import os
 import socket
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import asdict
 from functools import cache, partial
 from pathlib import Path
@@ -19,7 +19,7 @@ from ..plugin_utils.env import encrypted_files, local_edits, stack_vault
 from ..plugin_utils.env.changes import Ask, Change, Texts, UnreachedError, Values
 from ..plugin_utils.env.local_edits import Edits, describe
 from ..plugin_utils.env.merge_command import VaultMerge
-from ..plugin_utils.env.request import SOCKET_VARIABLE, Operation, Request, Response
+from ..plugin_utils.env.request import Operation, Request, Response, given_socket
 from ..plugin_utils.output.advice import as_typed, env_options
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.release.stack_values import StackValues
@@ -27,6 +27,7 @@ from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.runtime.vocabulary import COLLECTION
 from ..plugin_utils.scaffold import first_vault
 from ..plugin_utils.stackfile import env_files, plain_stacks
+from ..plugin_utils.stackfile.env_files import Stored
 from ..plugin_utils.stackfile.selection import definition_text
 
 SPEC: dict[str, Any] = {}
@@ -47,9 +48,11 @@ class ActionModule(ControllerAction):
     spec = SPEC
 
     def work(self, _args: dict[str, Any], variables: dict[str, Any]) -> dict[str, Any]:
-        descriptor = os.dup(int(os.environ[SOCKET_VARIABLE]))
-        with socket.socket(fileno=descriptor) as ends, ends.makefile("rw") as stream:
+        if (descriptor := given_socket()) is None:
+            raise AnsibleError("Only the command `monsterstack env` can run this task.")
+        with socket.socket(fileno=os.dup(descriptor)) as ends, ends.makefile("rw") as stream:
             request = Request(**json.loads(stream.readline()))
+            self._deploys = request.deploys
             may_ask = request.can_answer and not self._task.check_mode
             self._ask: Ask = cache(partial(_ask, stream, may_ask))
             try:
@@ -66,8 +69,10 @@ class ActionModule(ControllerAction):
                 response = Response(error=named or str(problem))
             except (AnsibleError, ValueError) as problem:
                 response = Response(error=as_typed(str(getattr(problem, "message", problem))))
-            print(json.dumps(asdict(response)), file=stream)
-        return {"changed": False}
+            print(json.dumps(asdict(response)), file=stream, flush=True)
+            # The command prints its lines first, and ends the connection unless the run goes on.
+            goes_on = request.deploys and stream.readline().strip() == "true"
+        return {"changed": False, "ends_run": not goes_on}
 
     def _open(self, variables: dict[str, Any]) -> None:
         """Read the stack that the command is about."""
@@ -174,13 +179,22 @@ class ActionModule(ControllerAction):
             for key, text in change.texts.items()
             for phrase in values.difference(key, text).phrases(*verbs)
         ]
+        release, is_enough = self._release_advice(change.texts)
+        obstacle = release if self._deploys and not is_enough else ""
         if self._task.check_mode:
-            return Response(lines=done + change.lines, warnings=warnings)
-        release, lines = self._release_advice(change.texts), self._write(change.texts)
+            self._note({vault.stack: vault.changed(change.texts)})
+            return Response(lines=done + change.lines, warnings=warnings, obstacle=obstacle)
+        lines = self._write(change.texts)
+        self._note(self._stack.further_vaults)
         files = [stored.key(vault.path)] if change.texts else []
         commit = f"Commit and push {', '.join(files + self._stack.further_files)}."
-        lines += [*self._stack.lines, *done, *change.lines, commit, release]
-        return Response(lines=lines, warnings=warnings)
+        lines += [*self._stack.lines, *done, *change.lines, commit]
+        lines += [] if self._deploys else [release]
+        return Response(lines=lines, warnings=warnings, obstacle=obstacle)
+
+    def _note(self, vaults: Mapping[str, Stored]) -> None:
+        for stack, content in vaults.items() if self._deploys else ():
+            stack_vault.note_for_this_run(stack, content)
 
     def _write(self, changed: Texts) -> list[str]:
         """Store new texts, and return lines about what the project has got for them."""
@@ -192,24 +206,25 @@ class ActionModule(ControllerAction):
         copies = env_files.exported(vault.files, stored, replaces=False) if is_first else {}
         texts = {**copies, **changed}
         vault, lines = first_vault.prepared(vault, self._stack.values.plain)
-        vault.store(texts)
+        self._note({vault.stack: vault.store(texts)})
         if new := [key for key in texts if key not in stored.texts or key in stored.derived]:
             lines.append(f"{vault.stack} now has its own {', '.join(new)} in the vault.")
         return lines
 
-    def _release_advice(self, texts: Texts) -> str:
+    def _release_advice(self, texts: Texts) -> tuple[str, bool]:
+        """Return how to release new texts, and whether `values_only` alone does that."""
         values = self._stack.values
         command = f"ansible-playbook playbooks/rolling_update.yml -e stack={values.stack}"
         if values.plain.read.findings:  # the files could not be read, so nothing can be compared
             first = "For a stack that was never applied, run: ansible-playbook site.yml"
-            return as_typed(f"{first}\nTo release it, run: {command}")
-        if values.renewals(texts):
+            return as_typed(f"{first}\nTo release it, run: {command}"), False
+        if renewals := values.renewals(texts):
             command += " -e change_password=true"
         if not (
             values.needs_whole_release(texts) or values.changes_definition(texts, self._definition)
         ):
-            return as_typed(f"To release it, run: {command} -e values_only=true")
+            return as_typed(f"To release it, run: {command} -e values_only=true"), not renewals
         return as_typed(
             "The change affects an image or the stack's structure, so it is released together "
             f"with the working tree. To release it, run: {command}"
-        )
+        ), False

@@ -9,10 +9,14 @@ from typing import Any
 
 from ..module_utils.engine import envelope
 from ..module_utils.engine.observation import RecordedEngine
+from ..module_utils.model.registries import image_in
+from ..module_utils.model.run import flag
 from ..module_utils.preflight import stack_facts
 from ..module_utils.preflight.stack_requests import Recording
 from ..plugin_utils.output.printing import machine, refuse, say, told
+from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.distributions import is_supported
+from ..plugin_utils.preflight.skip_checks import RECOVERS
 from ..plugin_utils.release import recordings
 from ..plugin_utils.runtime import node_cache
 from ..plugin_utils.runtime.left_out import Skipping
@@ -58,6 +62,8 @@ class ActionModule(Skipping):
         """Run the module between two clock readings, which bound the host's clock skew."""
         key = envelope.new_key()
         args = {**self._task.args, "cloud_init_within": wait, "envelope_key": key}
+        if args.get("for_release"):
+            args |= self._release_options(task_vars or {})
         before = time.time()
         result: dict[str, Any] = self._execute_module(module_args=args, task_vars=task_vars)
         result["controller_before"] = before
@@ -70,6 +76,18 @@ class ActionModule(Skipping):
                 recordings.keep(machine(self, task_vars or {}), sealed)
                 result[recordings.FACT] = key
         return result
+
+    def _release_options(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Name the images that the run may build. A recovery may ask about any image."""
+        if flag(task_vars, RECOVERS):
+            return {"for_release": False}
+        context = Context(self._loader, self._templar, task_vars)
+        builds = [
+            f"{image_in(context.run.image_prefix, build['repository'])}:{inputs['tag']}"
+            for inputs in context.stacks.values()
+            for build in inputs["build"].values()
+        ]
+        return {"builds": builds}
 
 
 def facts_of(recording: Recording) -> dict[str, Any]:

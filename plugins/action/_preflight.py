@@ -52,6 +52,7 @@ from ..module_utils.stackfile.routes import EDGE
 from ..plugin_utils.output import printing
 from ..plugin_utils.preflight.skip_checks import is_return, skip_checks
 from ..plugin_utils.runtime.controller_action import ControllerAction
+from ..plugin_utils.runtime.variables import NodeVariables
 from ..plugin_utils.runtime.vocabulary import (
     known_variables,
     role_variables,
@@ -203,10 +204,11 @@ class ActionModule(ControllerAction):
     def _hosts(self, args: Mapping[str, Any], task_vars: Mapping[str, Any]) -> list[InventoryHost]:
         """Return the inventory's hosts, managers first."""
         hosts: list[InventoryHost] = []
+        hostvars = NodeVariables(task_vars["hostvars"])
         for group in ("managers", "workers"):
             names = args[group]
             for name in task_vars["groups"].get(group, []) if names is None else names:
-                hosts.append(inventory_host(name, group, task_vars["hostvars"][name]))
+                hosts.append(inventory_host(name, group, hostvars[name]))
         return hosts
 
     def _check_inventory(

@@ -34,6 +34,7 @@ from ..plugin_utils import _compat
 from ..plugin_utils.backup import rehearsal
 from ..plugin_utils.databases import postgres
 from ..plugin_utils.edge.names import EdgeNames
+from ..plugin_utils.env.request import given_socket
 from ..plugin_utils.output import printing
 from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.preflight import (
@@ -52,7 +53,7 @@ from ..plugin_utils.release.import_question import CancelledError
 from ..plugin_utils.release.independence import Traits, are_independent
 from ..plugin_utils.runtime.tags import selects
 from ..plugin_utils.stackfile.selection import DefinitionError, definition_text
-from . import _cluster_plan, _credentials_plan, _preflight, _work_plan
+from . import _cluster_plan, _credentials_plan, _env_files, _preflight, _work_plan
 
 SPEC: dict[str, Any] = {"steps": {"type": "list", "elements": "str", "required": True}}
 
@@ -96,6 +97,7 @@ class ActionModule(ActionBase):
     def _steps(self) -> dict[str, Callable[[], None]]:
         """Return the steps by name, in the order of a run."""
         return {
+            "values": self._values,
             "inputs": self._inputs,
             "inventory": self._inventory,
             "awake": self._awake,
@@ -107,6 +109,11 @@ class ActionModule(ActionBase):
             "groups": self._groups,
             "together": self._together,
         }
+
+    def _values(self) -> None:
+        """Store the values of `monsterstack env set --deploy`, before anything reads them."""
+        if given_socket() is not None and self._call(_env_files)["ends_run"]:
+            raise RejectedError(printing.refuse(self, "Nothing was released."))
 
     def _inputs(self) -> None:
         stacks, unanswered = env_choice.settled(self._display, self._context)
@@ -202,7 +209,7 @@ class ActionModule(ActionBase):
         releases, lints = flag(values, "preflight_release"), flag(values, "preflight_lint")
         # Check capacity only for a release: lost nodes must not prevent stopping a stack. A
         # recorded release is linted with its plan.
-        fits = lints or (releases and not flag(values, "preflight_from_record"))
+        fits = lints or (releases and not self._starts_from_record())
         found = self._validate(
             "hosts",
             stack=run.stack,
@@ -230,6 +237,13 @@ class ActionModule(ActionBase):
                 printing.refuse(self, rejections(NOT_IMPORTED, [str(cancelled)]))
             ) from None
         self._ended = flag(values, "preflight_restore")  # a backup brings its own plan
+
+    def _starts_from_record(self) -> bool:
+        context = self._context
+        seen = (context.hosts.facts(name).get("releases", {}) for name in context.run.managers)
+        has_record = any(one.get(context.run.stack, {}).get("current") for one in seen)
+        values_only = flag(context.values, "values_only") and has_record
+        return values_only or flag(context.values, "preflight_from_record")
 
     def _protect_projects(self) -> None:
         found = Projects(self._context).findings()

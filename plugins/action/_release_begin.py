@@ -2,6 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """_release_begin: see the module of that name for its documentation."""
 
+import time
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
@@ -11,6 +12,7 @@ from ..module_utils.engine import lock
 from ..module_utils.engine.client import Engine
 from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.api import Api
+from ..module_utils.model.detail import Detail
 from ..module_utils.model.references import Reference, parse_reference
 from ..module_utils.release.config import Purpose, ReleaseRequest
 from ..module_utils.release.manager_calls import placeholder
@@ -27,6 +29,9 @@ from ..plugin_utils.runtime import vocabulary
 from . import _release_plan
 
 UNPLANNED = {"changed": False}
+SHORT_WAY = "Taking the short way: the cluster has the images, and preflight's facts are recent."
+# A question in the terminal, or a slow node, may have aged the facts.
+RECENT_SECONDS = 15
 
 
 class OutdatedError(Exception):
@@ -59,6 +64,7 @@ class ActionModule(_release_plan.ActionModule):
             if self._claim:
                 self._send({"stack": context.run.stack})
             return UNPLANNED
+        self._is_short = bool(self._claim) and is_short(inputs, context.values[HOST_INFO])
         would_build = False
         if needs_registry:
             supplied = self._supply(context, running)
@@ -72,6 +78,8 @@ class ActionModule(_release_plan.ActionModule):
         text = self._text(request)
         if self._claim:
             self._send(self._predict(request, text))
+        if self._is_short:
+            printing.say(self._display, Detail(SHORT_WAY))
         result = self._run_step("release", request, text, {})
         return {**result, "changed": would_build or result.get("changed", False)}
 
@@ -124,6 +132,12 @@ class ActionModule(_release_plan.ActionModule):
         if "sealed" in result:
             self._read_observation(result, call["key"])
         return result
+
+
+def is_short(inputs: Api, facts: Api) -> bool:
+    """Return whether a release needs no new image, and directly follows the manager's facts."""
+    is_recent = time.time() - facts.get("controller_after", 0) < RECENT_SECONDS
+    return is_recent and bool(inputs["recorded"] or not inputs["unknown"])
 
 
 def _has_own_tasks(context: Context) -> bool:

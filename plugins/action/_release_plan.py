@@ -13,7 +13,6 @@ from ..module_utils.engine import envelope, lock
 from ..module_utils.engine.client import EngineError
 from ..module_utils.engine.stack_deploy import Deployment
 from ..module_utils.lint import readings
-from ..module_utils.model.addresses import HOST_INFO
 from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.passwords import as_variables
 from ..module_utils.preflight.definition_keys import check_lint
@@ -50,6 +49,7 @@ from ..plugin_utils.release.remote_manager import RemoteManager
 from ..plugin_utils.release.run_locks import RunLocks
 from ..plugin_utils.release.stack_role import StackAction
 from ..plugin_utils.runtime import node_cache
+from ..plugin_utils.runtime.variables import node_facts
 from ..plugin_utils.stackfile.documents import complete_stack
 from ..plugin_utils.stackfile.secret_values import secret_names
 
@@ -77,6 +77,7 @@ class ActionModule(StackAction):
     _observed: Observation | None = None  # the newest one
     _pending: Sequence[Mapping[str, Any]] = ()  # built images that the registry lacks
     _scan: Mapping[str, Any] | None = None  # the manager's facts from its scan after the build
+    _is_short = False  # preflight's scan is so recent that the manager does not repeat it
     _routes_before: Sequence[Mapping[str, Any]] = ()
 
     def work(self) -> dict[str, Any]:
@@ -268,7 +269,7 @@ class ActionModule(StackAction):
             "key": envelope.new_key(),
             # The routes' responses are noted once, before a job changes anything.
             "routes": is_first and not is_continued and compares_routes(request),
-            "scan": is_first and request.purpose is Purpose.RELEASE,
+            "scan": is_first and request.purpose is Purpose.RELEASE and not self._is_short,
         }
 
     def _read_observation(self, result: Mapping[str, Any], key: str) -> Observation:
@@ -329,12 +330,21 @@ class ActionModule(StackAction):
 
     def _lint_options(self, request: ReleaseRequest) -> dict[str, Any]:
         inspected = self._task.args.get("inspected", {})
-        facts = {**inspected, "unnamed_volumes": self._unnamed_volumes(request)}
-        hostvars = self.variables.get("hostvars", {})
-        nodes = [hostvars[name] for name in request.config.nodes.values() if name in hostvars]
-        listed = ((node.get(HOST_INFO) or {}).get("volumes") or () for node in nodes)
-        facts["node_volumes"] = [name for names in listed for name in names]
-        facts["network_mounts"] = self._network_mounts(request)
+        hostvars, stack = self.variables.get("hostvars", {}), request.config.name
+        nodes = {node: node_facts(hostvars, name) for node, name in request.config.nodes.items()}
+        facts = {
+            **inspected,
+            # The nodes see the anonymous volumes, and the manager may lack their images.
+            "unnamed_volumes": {
+                service: list(paths)
+                for node in nodes.values()
+                for service, paths in node.get("unnamed_volumes", {}).get(stack, {}).items()
+            },
+            "node_volumes": [name for node in nodes.values() for name in node.get("volumes") or ()],
+            "network_mounts": {
+                name: list(node.get("network_mounts", ())) for name, node in nodes.items() if node
+            },
+        }
         facts["restores"] = bool(request.config.recorded)
         facts["returns"] = facts["restores"] or is_return(self.variables)
         if request.config.name in self._restored:
@@ -349,24 +359,6 @@ class ActionModule(StackAction):
     @property
     def _restored(self) -> Sequence[str]:
         return list(self.registered("stack_recovery").get("restores", ()))
-
-    def _network_mounts(self, request: ReleaseRequest) -> dict[str, list[str]]:
-        hostvars = self.variables.get("hostvars", {})
-        return {
-            node: list(facts.get("network_mounts", ()))
-            for node, name in request.config.nodes.items()
-            if name in hostvars and (facts := hostvars[name].get(HOST_INFO))
-        }
-
-    def _unnamed_volumes(self, request: ReleaseRequest) -> dict[str, list[str]]:
-        """Return the anonymous volumes that the nodes see; the manager may lack their images."""
-        hostvars = self.variables.get("hostvars", {})
-        found: dict[str, list[str]] = {}
-        for name in request.config.nodes.values():
-            facts = (hostvars[name].get(HOST_INFO) if name in hostvars else None) or {}
-            services = facts.get("unnamed_volumes", {}).get(request.config.name, {})
-            found |= {service: list(paths) for service, paths in services.items()}
-        return found
 
     def _contents(self, request: ReleaseRequest) -> dict[str, dict[str, objects.Content]]:
         """Return the secrets and configs to store. Secrets that Swarm has already are not sent."""

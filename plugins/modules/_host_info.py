@@ -25,6 +25,17 @@ options:
     type: list
     elements: str
     default: []
+  for_release:
+    description:
+      - Leave out the facts that only the roles for hosts and the doctor read. A manager inspects
+        only the images that the O(releases) need, and without O(releases) no host reads any.
+    type: bool
+    default: false
+  builds:
+    description: Further images for O(for_release), as C(name:tag). Filled in by the action plugin.
+    type: list
+    elements: str
+    default: []
   member_within:
     description:
       - Wait up to so many seconds until the engine is a node of a swarm, as after a reboot.
@@ -72,6 +83,7 @@ import os
 import platform
 import sys
 import time
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict
 from pathlib import Path
@@ -221,10 +233,10 @@ def job_timer_runs() -> bool | None:
     return commands.run(["systemctl", "is-active", JOB_TIMER.name])[0] == 0
 
 
-def stopped_units() -> list[str]:
-    """Return the names of the installed UNITS that are stopped, failed or disabled."""
+def stopped_units(units: Sequence[str] = UNITS) -> list[str]:
+    """Return the names of the installed units that are stopped, failed or disabled."""
     wanted = "--property=Id,LoadState,ActiveState,UnitFileState"
-    output = commands.run(["systemctl", "show", wanted, *UNITS])[1]
+    output = commands.run(["systemctl", "show", wanted, *units])[1]
     return [
         unit["Id"]
         for unit in map(dockerd.parse_unit, output.split("\n\n"))
@@ -267,11 +279,38 @@ def saved_copies(params: dict[str, Any]) -> dict[str, Any]:
     return {saved_inventory.FACT: list(map(asdict, saved_inventory.stored_in(volumes)))}
 
 
+def setup_facts(module: AnsibleModule, manager: str) -> dict[str, Any]:
+    """Return the facts about the host's setup. A release reads only those of its timer."""
+    if module.params["for_release"]:
+        if not JOB_TIMER.exists():
+            return {"job_timer": None}
+        stopped = stopped_units([JOB_TIMER.name])
+        return {"job_timer": not stopped, "stopped_units": stopped}
+    settings = read(host.SYSCTL_FILE) or ""
+    return {
+        "engine_package": system.engine_package(),
+        "docker_sources": system.docker_sources(),
+        "other_firewall": peer_rules.look(),
+        # It is empty if a setting differs.
+        "sysctl_sha256": sysctl.made_for(settings) if sysctl.in_force(settings, read) else "",
+        "firewall": firewall_state(module),
+        # The ports must be closed now and after a boot. Without systemd it is None.
+        "ports_closed": ports_service.are_closed(),
+        "idle_timeout": idle.look(),
+        "auto_updates": auto_updates.gather(manager),
+        "metrics_timer": metrics_timer.is_enabled(),
+        "job_timer": job_timer_runs(),
+        "stopped_units": stopped_units(),
+    }
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "services": {"type": "bool", "default": False},
             "releases": {"type": "list", "elements": "str", "default": []},
+            "for_release": {"type": "bool", "default": False},
+            "builds": {"type": "list", "elements": "str", "default": []},
             "member_within": {"type": "int", "default": 0},
             "cloud_init_within": {"type": "int", "default": 0},
             "scan_within": {"type": "float", "default": 0},
@@ -297,21 +336,15 @@ def main() -> None:
     os_facts = host_parsers.parse_os_release(read("/etc/os-release") or "")
     listening_tcp, connection = listening("tcp", owners), ssh_connection()
     manager = system.package_manager()
-    settings = read(host.SYSCTL_FILE) or ""
     template = HOSTS_TEMPLATES.get(manager, "")
-    updates = auto_updates.gather(manager)
+    setup = setup_facts(module, manager)
     module.exit_json(
         changed=False,
         os={**os_facts, "arch": platform.machine(), "package_manager": manager},
         kernel_features=system.kernel_features(),
-        engine_package=system.engine_package(),
-        docker_sources=system.docker_sources(),
         busy={"cloud_init": system.cloud_init_runs(), "packages": system.package_lock()},
-        other_firewall=peer_rules.look(),
         # A reload of a firewall removes them. Rules that cannot be read do not count as lost.
         docker_rules_lost=docker_rules.are_lost(engine["engine"]),
-        # It is empty if a setting differs.
-        sysctl_sha256=sysctl.made_for(settings) if sysctl.in_force(settings, read) else "",
         kernel=platform.release(),
         python=platform.python_version(),
         python_path=sys.executable,
@@ -325,12 +358,7 @@ def main() -> None:
         listening_tcp=listening_tcp,
         listening_udp=listening("udp", owners),
         ssh={"ports": host_parsers.ssh_ports(listening_tcp, connection), "connection": connection},
-        firewall=firewall_state(module),
-        # The ports must be closed now and after a boot. Without systemd it is None.
-        ports_closed=ports_service.are_closed(),
-        idle_timeout=idle.look(),
-        auto_updates=updates,
-        protections=protections.look({**engine, "auto_updates": updates}),
+        protections=protections.look({**engine, "auto_updates": setup.get("auto_updates")}),
         python_libraries={
             name: importlib.util.find_spec(name) is not None
             for name in ("docker", "yaml", "jsondiff")
@@ -342,9 +370,6 @@ def main() -> None:
             "restic": module.get_bin_path("restic") is not None,
         },
         backups=node_program.look(),
-        metrics_timer=metrics_timer.is_enabled(),
-        job_timer=job_timer_runs(),
-        stopped_units=stopped_units(),
         logged_in=logged_in(),
         files=file_hashes(),
         hosts=host_parsers.parse_hosts(read("/etc/hosts") or ""),
@@ -352,6 +377,7 @@ def main() -> None:
         hosts_templates={template: host_parsers.parse_hosts(text)}
         if (text := read(template))
         else {},
+        **setup,
         **scan.result(),
         **saved_copies(module.params),
         # The action adds the controller's clock before and after the call, which bounds the skew.

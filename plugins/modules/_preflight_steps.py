@@ -18,6 +18,7 @@ options:
   steps:
     description:
       - The steps in their order. The first one that rejects something fails the task.
+      - V(values) stores those of C(monsterstack env set --deploy).
       - V(inputs) resolves the stacks. V(inventory), V(hosts) and V(together) validate.
       - V(awake) skips the rest if an engine has to be started or unlocked first.
       - V(plan), V(credentials) and V(work) call the modules of these names.

@@ -5,6 +5,7 @@ import re
 import shutil
 import sys
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -124,12 +125,17 @@ def set_values(**params: Any) -> None:
     Give a secret's NAME alone: its value then comes from a hidden prompt, or from standard input
     without the last newline. A terminal asks for several in turn. With --file and no NAME, the
     value replaces that file's content.
+
+    With --deploy, it also releases the values as `deploy --values-only` does. If that fails, they
+    stay saved.
     """
     exchange = _exchange(params)
     if params["file"] and not params["words"]:
         request = _request(Operation.REPLACE, params, text=_secret(params["file"]))
     else:
         request = _request(Operation.SET, params, values=_values(params["words"]))
+    if params["deploy"]:
+        sys.exit(exchange.deploy(replace(request, deploys=True), _report))
     _report(exchange.send(request))
 
 
@@ -235,7 +241,10 @@ def _command(name: str, function: Callable[..., None], *own: click.Parameter) ->
         f"env {name}",
         description_of(function),
         [param for param in own if isinstance(param, click.Argument)],
-        {"Options": options, ANSIBLE_OPTIONS: access.options(contacts_hosts=False)},
+        {
+            "Options": options,
+            ANSIBLE_OPTIONS: access.options(contacts_hosts=function is set_values),
+        },
         callback=function,
     )
 
@@ -243,6 +252,7 @@ def _command(name: str, function: Callable[..., None], *own: click.Parameter) ->
 def builders() -> dict[str, Callable[[], click.Command]]:
     shows = click.Option(["--show-values"], is_flag=True, help="prints the values too")
     dry = click.Option(["--dry-run", "--check"], is_flag=True, help="changes nothing")
+    deploy = click.Option(["--deploy"], is_flag=True, help="also releases the values")
     words = click.Argument(["words"], nargs=-1, metavar="NAME[=VALUE]...")
     names = click.Argument(["names"], nargs=-1, required=True, metavar="NAME...")
     edits = click.Argument(["names"], nargs=-1, metavar="[NAME]...")
@@ -254,7 +264,7 @@ def builders() -> dict[str, Callable[[], click.Command]]:
     ]
     return {
         "env list": partial(_command, "list", list_values, shows),
-        "env set": partial(_command, "set", set_values, words, dry),
+        "env set": partial(_command, "set", set_values, words, deploy, dry),
         "env unset": partial(_command, "unset", unset_values, names, dry),
         "env edit": partial(_command, "edit", edit_values, dry),
         "env import": partial(_command, "import", import_values, edits, dry),

@@ -1,11 +1,13 @@
-"""Pass a request to Ansible, which reads the inventory and its vaults. No host is contacted."""
+"""Pass a request to Ansible, which reads the inventory and its vaults."""
 
 import contextlib
 import json
 import os
+import signal
 import socket
 import subprocess
 import tempfile
+from collections.abc import Callable
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import TextIO
@@ -17,14 +19,18 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.request imp
     Operation,
     Request,
     Response,
+    socket_name,
 )
 
 from .. import playbook
 from ..access import Access
-from ..collection import BUNDLED, Invocation
+from ..collection import BUNDLED, Invocation, subcommands
 from ..project import Project
+from ..request import Request as Run
 
 KILLED_WORKER = "A worker was found in a dead state"  # Ansible's own words
+SAVED = "The value stays saved in the vault, and the next release takes it."
+UNSAVED = "The run ended before the value was saved."
 
 
 def _talk(ours: socket.socket, stream: TextIO, request: Request) -> str:
@@ -57,7 +63,7 @@ class Exchange:
                 process = subprocess.Popen(
                     self._command(request),
                     cwd=self.project.root,
-                    env={**self._environment(), SOCKET_VARIABLE: str(theirs.fileno())},
+                    env={**self._environment(), SOCKET_VARIABLE: socket_name(theirs.fileno())},
                     stdin=subprocess.DEVNULL,
                     stdout=output,
                     stderr=output,
@@ -74,6 +80,37 @@ class Exchange:
                     raise click.ClickException("Ansible was killed. Run this again.")
                 raise click.ClickException(f"Ansible cannot read the project:\n{text}")
         return Response(**json.loads(line))
+
+    def deploy(self, request: Request, report: Callable[[Response], None]) -> int:
+        """Let one run of `deploy --values-only` respond first. Returns its exit code."""
+        if self.project.collections != BUNDLED and (warning := self.project.version_warning()):
+            raise click.ClickException(f"{warning} Leave out --deploy.")
+        values = {"values_only": "true", **({"stack": self.stack} if self.stack else {})}
+        deploy = subcommands()["rolling_update.yml"]
+        run = Run(deploy, values, {}, self.access, (), (), self.dry_run, verbosity=0)
+        command, environment = playbook.invocation(run, self.project)
+        ours, theirs = socket.socketpair()
+        with theirs:
+            environment[SOCKET_VARIABLE] = socket_name(theirs.fileno())
+            process = subprocess.Popen(
+                command, cwd=self.project.root, env=environment, pass_fds=[theirs.fileno()]
+            )
+        # Ansible gets a terminal's Ctrl-C too, and releases its lock before it ends.
+        signal.signal(signal.SIGTERM, lambda _number, _frame: process.terminate())
+        response = None
+        try:
+            with ours, ours.makefile() as stream, contextlib.suppress(ConnectionError):
+                if line := _talk(ours, stream, request):
+                    report(response := Response(**json.loads(line)))
+                    ours.sendall(f"{json.dumps(not response.obstacle)}\n".encode())
+        finally:
+            signal.signal(signal.SIGINT, signal.SIG_IGN)
+            code = process.wait()
+        if code and not self.dry_run:
+            click.echo(UNSAVED if response is None else SAVED, err=True)
+        if response and response.obstacle:
+            click.echo(response.obstacle, err=True)
+        return code if code >= 0 else 128 - code
 
     def _command(self, request: Request) -> list[str]:
         file, access = "files.yml", self.access

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import time
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -13,14 +14,16 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..engine import commands, host, host_parsers, image_store
-from ..engine.client import Engine, EngineError
+from ..engine.client import LOCK_LABEL, Engine, EngineError
+from ..engine.observation import RecordedEngine
 from ..engine.waiting import attempts, wait_until
 from ..hosts import dockerd, node_certificate
 from ..hosts.system import read
 from ..model import references
 from ..protections import node as protections
+from ..records.stored import read_records
 from ..registry import expired_tags
-from . import stack_requests
+from . import release_images, stack_requests
 
 DAEMON_JSON = Path("/etc/docker/daemon.json")
 PID_FILE = Path("/run/docker.pid")  # written when the engine starts
@@ -131,18 +134,6 @@ def read_engine(module: AnsibleModule) -> dict[str, Any]:
     left = left and os.path.exists(f"{dockerd.DATA_ROOT}/swarm/certificates/swarm-node.crt")
     result["left_root"] = dockerd.DATA_ROOT if left else None
     if info and module.params["services"]:
-        with suppress(EngineError):  # an engine may be busy pulling; pruning can wait
-            images = image_store.list_images(client)
-            result["images"] = sorted(host.managed_images(images))
-            result["sources"] = references.sources_of(images)
-            if bases := references.sources_of(images, references.BASES):
-                result["bases"] = bases
-            result["digests"] = sorted(
-                {name for image in images for name in image.get("RepoDigests") or []}
-            )
-            result["tags"] = sorted(
-                {tag for image in images for tag in image.get("RepoTags") or []}
-            )
         with suppress(EngineError):  # the listening sockets still show that a port is in use
             containers = client.get("/containers/json")
             result["container_ports"] = host.container_ports(containers)
@@ -150,18 +141,54 @@ def read_engine(module: AnsibleModule) -> dict[str, Any]:
                 result["unnamed_volumes"] = unnamed
             if receivers := protections.alert_receivers(root, containers):
                 result["alert_receivers"] = receivers
-    if not swarm["control_available"]:
-        return result
     try:
-        nodes = client.get("/nodes")
-        if module.params["services"]:
-            result["recording"] = stack_requests.record(client, module.params["releases"], nodes)
-        # Set last, so that a manager whose other requests failed does not count as responding.
-        swarm["nodes"] = [host.summarise_node(node) for node in nodes]
+        if swarm["control_available"]:
+            nodes = client.get("/nodes")
+            if module.params["services"]:
+                stacks = module.params["releases"]
+                result["recording"] = stack_requests.record(client, stacks, nodes)
+            # Set last, so that a manager whose other requests failed does not count as responding.
+            swarm["nodes"] = [host.summarise_node(node) for node in nodes]
     except EngineError as error:
         # A manager without quorum says so here: that is a finding, not a failure of this module.
         swarm["error"] = str(error)  # newer than the error in /info
+    if info and module.params["services"]:
+        with suppress(EngineError):  # an engine may be busy pulling; pruning can wait
+            result |= _image_facts(_read_images(client, module.params, result.get("recording")))
     return result
+
+
+def _read_images(
+    engine: Engine, params: Mapping[str, Any], recording: stack_requests.Recording | None
+) -> list[dict[str, Any]]:
+    """Return all images, or those that a release needs. Only a manager has the records for that."""
+    if not params.get("for_release"):
+        return image_store.list_images(engine)
+    if not params["releases"]:
+        return []
+    if not recording:
+        return image_store.list_images(engine)
+    recorded, wanted = RecordedEngine(recording["responses"], recording["now"]), []
+    # Another run may be recording other images.
+    if recorded.get("/configs", filters={"label": [LOCK_LABEL]}):
+        return image_store.list_images(engine)
+    for stack in recording["stacks"]:
+        configs = recorded.get("/configs", filters=stack_requests.records_filter(stack))
+        if (own := release_images.needed(read_records(configs), params["builds"])) is None:
+            return image_store.list_images(engine)
+        wanted += own
+    return release_images.inspected(engine, dict.fromkeys(wanted))
+
+
+def _image_facts(images: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    bases = references.sources_of(images, references.BASES)
+    return {
+        "images": sorted(host.managed_images(images)),
+        "sources": references.sources_of(images),
+        **({"bases": bases} if bases else {}),
+        "digests": sorted({name for image in images for name in image.get("RepoDigests") or []}),
+        "tags": sorted({tag for image in images for tag in image.get("RepoTags") or []}),
+    }
 
 
 def is_alone_in_mesh(module: AnsibleModule, swarm: dict[str, Any]) -> bool:

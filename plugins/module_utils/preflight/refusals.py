@@ -239,6 +239,12 @@ def tags_services(typed: Mapping[str, Any]) -> bool:
     return "tag" in typed and "services" in typed
 
 
+def reads_stack(operation: str, typed: Mapping[str, Any]) -> bool:
+    """Return whether a rule about this command line needs the stack's files."""
+    limits_release = operation == "rolling_update" and "services" in typed
+    return operation in ("adopt", "probe", "scale") or limits_release or tags_services(typed)
+
+
 def _services(asked: Asked) -> list[str]:
     errors: list[str] = []
     definition = asked.stack.definition
@@ -437,5 +443,3 @@ RULES: Mapping[str, Callable[[Asked], list[str]]] = {
     "rehearse": _into_instance,
     "upgrade_database": _upgrade_database,
 }
-# The playbooks whose rule reads the stack's files.
-READING_THE_STACK = frozenset({"adopt", "probe", "rolling_update", "scale"})

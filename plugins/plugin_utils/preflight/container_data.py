@@ -15,7 +15,6 @@ from ansible.plugins.action import ActionBase
 from ...module_utils.engine.client import Engine
 from ...module_utils.lint import container_data as checks
 from ...module_utils.lint.container_data import Loss, Task
-from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.model.findings import Finding, Level
 from ...module_utils.model.run import flag
 from ...module_utils.release import replaced_tasks
@@ -24,6 +23,7 @@ from ...module_utils.stackfile import compose
 from ...module_utils.volumes.container_data import LOST_LATER
 from ..output import printing
 from ..output.advice import as_typed
+from ..runtime.variables import node_facts
 from ..stackfile.selection import DefinitionError, defined
 from .context import Context
 from .skip_checks import RECOVERS, skip_checks
@@ -49,9 +49,7 @@ class ContainerData:
         self._action, self._variables = action, task_vars
         groups, hostvars = task_vars.get("groups") or {}, task_vars.get("hostvars") or {}
         nodes = [*groups.get("managers", ()), *groups.get("workers", ())]
-        self.facts = {
-            name: hostvars[name].get(HOST_INFO) or {} for name in nodes if name in hostvars
-        }
+        self.facts = {name: node_facts(hostvars, name) for name in nodes if name in hostvars}
         self.tasks = checks.scanned(self.facts)
         self._wishes: dict[str, Mapping[str, Any]] = {}
 

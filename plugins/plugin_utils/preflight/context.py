@@ -302,8 +302,10 @@ class Context:
         releases_code = builds and (is_first or flag(values, "release_pull"))
         if not releases_code or stack.errors or "tag" in values:
             return False
+        if running:
+            return auto_tag.is_needed(stack, earlier)
         # Preflight has not read the stack's records, so it does not know the running tag.
-        return auto_tag.is_needed(stack, earlier) if running else bool(stack.definition.auto_tag)
+        return bool(stack.definition.auto_tag) and not flag(values, "values_only")
 
     def _with_auto_tag(
         self,

@@ -16,7 +16,6 @@ from ...module_utils.dialect.files import missing_variables
 from ...module_utils.jobs import schedules
 from ...module_utils.lint import database_images
 from ...module_utils.model import bundled
-from ...module_utils.model.addresses import HOST_INFO
 from ...module_utils.model.codec import encode
 from ...module_utils.model.findings import Finding, error
 from ...module_utils.preflight import definition_names
@@ -52,6 +51,7 @@ from ..applications import env_advice, on_server, public_secrets, unbuilt_files
 from ..applications import lint as application_lint
 from ..databases import postgres
 from ..output import masks, printing
+from ..runtime.variables import node_facts
 from ..stackfile import as_typed, env_files, instances, plain_stacks
 from ..stackfile.selection import (
     NO_DEFINITION,
@@ -360,7 +360,7 @@ def _as_published(
     document = private_ports.declaring(routed, definition.public_ports)
     variables = templar.available_variables
     managers = (variables.get("groups") or {}).get("managers") or ()
-    facts = [variables["hostvars"][host].get(HOST_INFO) or {} for host in managers]
+    facts = [node_facts(variables["hostvars"], host) for host in managers]
     # Only a manager that has listed the services has the fact `ports`.
     seen = [info["stacks"] for info in facts if "ports" in info]
     is_new = {info.get("swarm", {}).get("state") for info in facts} == {"inactive"}
@@ -400,7 +400,7 @@ def _without_gateways(definition: Definition, variables: Mapping[str, Any]) -> D
     if not (definition.private_allow or any(route.get("allow") for route in definition.routes)):
         return definition
     hosts = (variables.get("groups") or {}).get("all") or ()
-    gateways = observed_gateways(variables["hostvars"][host].get(HOST_INFO) or {} for host in hosts)
+    gateways = observed_gateways(node_facts(variables["hostvars"], host) for host in hosts)
     routes = [
         {**route, "allow": without_gateways(as_list(allow), gateways)}
         if (allow := route.get("allow"))

@@ -169,7 +169,7 @@ def of_inventory(
         except AnsibleError as problem:
             text = f"it cannot be evaluated: {problem.message}"
             findings.append(error(variable, text, "Correct it, or define what it needs."))
-    if env_files.PART in given:
+    if env_files.PART in parts:
         given |= stack_vault.stored_in_this_run(name)
     if "env" in parts:
         own = next((one.env for one in listed_stacks(variables, templar) if one.name == name), {})

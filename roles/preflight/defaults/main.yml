@@ -51,6 +51,8 @@ preflight_credentials: false
 preflight_ending: false
 # Refuse what finds no place, and logins at registries that end before the nodes have pulled for the last time.
 preflight_release: false
+# The run changes only one stack's services: gather no facts about the hosts' setup, and only the images that it needs.
+preflight_short: false
 # Leave what the stack cannot do on these hosts to the linter, which names all of it.
 preflight_lint: false
 # Ask no host: there is no plan then, and nobody to work through.

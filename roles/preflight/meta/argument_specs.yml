@@ -92,6 +92,10 @@ argument_specs:
         type: bool
         default: false
         description: Whether services are released, so that they must find a place and logins at registries last.
+      preflight_short:
+        type: bool
+        default: false
+        description: Whether the run changes only one stack's services, and so needs fewer facts.
       preflight_lint:
         type: bool
         default: false

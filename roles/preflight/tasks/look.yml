@@ -10,7 +10,8 @@
     cloud_init_within: "{{ 900 if preflight_join else 0 }}"
     scan_within: 60
     # A release scans only the tasks of its stack, unless it may drain nodes.
-    scan_stacks: "{{ preflight_inputs.stacks | default({}) | list if preflight_release and not preflight_lock else [] }}"
+    scan_stacks: "{{ preflight_inputs.stacks | default({}) | list if preflight_short or (preflight_release and not preflight_lock) else [] }}"
+    for_release: "{{ preflight_short }}"
   vars:
     __skip_unreachable: "{{ preflight_skip_unreachable | bool }}"
   register: preflight_host

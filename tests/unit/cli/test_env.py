@@ -297,3 +297,18 @@ def test_a_new_staging_is_rejected_until_it_shares_only_what_is_declared(tmp_pat
     assert (tmp_path / ".env").read_text() == DOTENV
     assert lint(shared=["SMTP_PASSWORD"]) == (False, False)
     assert lint(shared=[]) == (True, True)
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(
+    ("pair", "reason"),
+    [("TITLE=News", "m1"), ("VERSION=2", "run: monsterstack deploy --stack blog\n")],
+    ids=["the server does not respond", "the value changes an image"],
+)
+def test_a_value_that_cannot_be_released_stays_saved(tmp_path, pair, reason):
+    project(tmp_path, image="web:${VERSION:-1}")
+    no_ssh = ("-e", "ansible_ssh_executable=false")
+    done = attempt(tmp_path, "env", "set", pair, "--deploy", *no_ssh)
+    assert done.returncode != 0
+    assert ("stays saved" in done.stdout, reason in done.stdout) == (True, True), done.stdout
+    assert pair.partition("=")[2] in run(tmp_path, "env", "list", "--show-values")

@@ -10,6 +10,7 @@ from dataclasses import asdict, replace
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.action._release_begin import is_short
 from ansible_collections.monsterstack.swarm.plugins.action._release_finish import newly_retired
 from ansible_collections.monsterstack.swarm.plugins.action._release_summary import registry_hosts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import (
@@ -18,6 +19,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison impo
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import (
     commands,
     envelope,
+    git_command,
     lock,
     manager_tools,
 )
@@ -51,11 +53,13 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compo
     ComposeError,
 )
 from ansible_collections.monsterstack.swarm.plugins.modules import _release_begin
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import unbuilt_files
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import recordings
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.planner import Planner
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.remote_manager import (
     RemoteManager,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile.env_files import Stored
 from tests.unit.playing import needs_client
 from tests.unit.release import test_modules
 from tests.unit.stand_ins import PROJECT
@@ -302,3 +306,33 @@ def test_the_first_call_leaves_another_runs_lock_alone(tmp_path, held):
     assert lock.create(manager, held, asdict(lock.this_owner(os.getppid())))
     assert not _release_begin.try_lock(manager, "shop", asdict(lock.this_owner(os.getpid())))
     assert [entry.name for entry in lock.find_all(manager)] == [lock.config_name(held)]
+
+
+@pytest.mark.parametrize(
+    ("recorded", "unknown", "age", "expected"),
+    [
+        ({"number": 1}, ["web"], 1, True),
+        ({}, [], 1, True),
+        ({}, ["web"], 1, False),
+        ({"number": 1}, [], 60, False),
+    ],
+    ids=["a rollback", "known images", "a missing image", "old facts"],
+)
+def test_only_known_images_and_recent_facts_spare_the_second_scan(recorded, unknown, age, expected):
+    facts = {"controller_after": time.time() - age}
+    assert is_short({"recorded": recorded, "unknown": unknown}, facts) is expected
+
+
+def test_twenty_builds_of_one_context_run_git_as_often_as_one(tmp_path, monkeypatch):
+    (tmp_path / "Dockerfile").write_text("FROM python\nCOPY . .\n")
+    (tmp_path / ".env").write_text("KEY=value\n")
+    calls, real = [], git_command.run
+    monkeypatch.setattr(git_command, "run", lambda *a, **k: calls.append(a) or real(*a, **k))
+
+    def count(services):
+        calls.clear()
+        builds = {f"s{number}": {"context": "."} for number in range(services)}
+        unbuilt_files.guarded(builds, Stored(tmp_path, {}), {}, [], lambda _name: False)
+        return len(calls)
+
+    assert count(20) == count(1) > 0

@@ -1,0 +1,6 @@
+---
+minor_changes:
+  - "``monsterstack env set --deploy`` stores a value and releases it in one run. A value that cannot be released stays saved."
+  - A release, a rollback, ``scale`` and ``restart`` gather only the facts that they read, and a manager inspects only the images that the release needs.
+  - The ``env`` commands open the vault without starting ``ansible-vault``.
+  - Services that share a build context have it read once. With 20 such services, a release ran git over a thousand times.
