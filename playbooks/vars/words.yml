@@ -122,7 +122,7 @@ command_groups:
     releases: {examples: [releases]}
     lint: {examples: [lint, lint --offline --render artifacts/rendered.yml]}
     env list: {examples: [env list]}
-    env set: {examples: [env set WORKERS=4, env set STRIPE_KEY]}
+    env set: {examples: [env set WORKERS=4, env set STRIPE_KEY --deploy]}
     env unset: {examples: [env unset DEBUG]}
     env edit: {examples: [env edit --file .env.production]}
     env import: {examples: [env import, env import STRIPE_KEY]}
