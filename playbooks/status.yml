@@ -16,7 +16,7 @@
     - name: Read nodes, services, tasks and releases
       monsterstack.swarm._swarm_info:
         drift: true
-        routes: {ca: "{{ lookup('monsterstack.swarm._edge_trust') }}"}
+        routes: {ca: "{{ __status_ca }}"}
       vars:
         __skip_unreachable: true
       register: __swarm_status
@@ -45,7 +45,7 @@
         fail: false
       register: __backups
       when:
-        - volume_backup_repository | default('', true) | length > 0
+        - __has_backups
         - inventory_hostname == ansible_play_hosts | map('extract', hostvars) | selectattr('__swarm_status.answers')
           | map(attribute='inventory_hostname') | first | default('')
 
@@ -53,6 +53,7 @@
   hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
+  vars_files: [vars/common.yml]
   tasks:
     - name: Query the members of PostgreSQL
       ansible.builtin.import_tasks: tasks/postgres_status.yml
@@ -60,7 +61,7 @@
 
     - name: Leave out the other nodes, and unreachable managers
       ansible.builtin.meta: end_host
-      when: docker_engine_security_updates | default('unmanaged') == 'unmanaged' or __swarm_status.left_out is defined
+      when: not __has_updates or __swarm_status.left_out is defined
 
     - name: List the pending package updates
       monsterstack.swarm._patches_info:

@@ -72,7 +72,10 @@ class PlaybookCommand(DocumentedCommand):
         project = project_with_inventory(request.access)
         if warning := project.version_warning():
             click.echo(f"Warning: {warning}", err=True)
-        playbook.run(confirmed(request, project, params["yes"]), project)
+        self._start(confirmed(request, project, params["yes"]), project)
+
+    def _start(self, request: Request, project: Project) -> None:
+        playbook.run(request, project)
 
 
 def vault_conflicts(project: Project, given: access.Access) -> list[Path]:

@@ -5,4 +5,4 @@
   vars:
     __skip_unreachable: true
   register: __postgres_status
-  when: node_labels.postgres | default('') | string | lower == 'true'
+  when: __has_postgres

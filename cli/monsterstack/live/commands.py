@@ -7,17 +7,18 @@ import contextlib
 import os
 import re
 import sys
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from .. import access
-from ..collection import Invocation, all_variables, reworded, subcommands
+from ..collection import Invocation, Subcommand, all_variables, reworded, subcommands
 from ..completion import complete_name
 from ..help_page import ANSIBLE_OPTIONS, DocumentedCommand, description_of
 from ..playbook_command import PlaybookCommand, project_with_inventory
+from ..project import Project
 from ..request import Request, validate
 
 if TYPE_CHECKING:
@@ -80,11 +81,25 @@ class Exec(PlaybookCommand):
         super()._run(**params)
 
 
-class Logs(PlaybookCommand):
+class Report(PlaybookCommand):
+    """A command that only reads, and in the usual case needs no playbook."""
+
+    def __init__(self, command: Subcommand, own_options: Sequence[click.Option] = ()) -> None:
+        super().__init__(command, own_options)
+        self.epilog = f"Does the same as the playbook {command.playbook}."
+
+    def _start(self, request: Request, project: Project) -> None:
+        from .reports import serve
+
+        serve(request, project)
+        super()._start(request, project)
+
+
+class Logs(Report):
     def __init__(self) -> None:
         option = click.Option(["-f", "--follow"], is_flag=True, help="keeps printing new lines")
         super().__init__(subcommands()["logs.yml"], [option])
-        self.epilog = "Without --follow, runs the playbook logs.yml."
+        self.epilog = "Without --follow, does the same as the playbook logs.yml."
 
     def _run(self, /, **params: Any) -> None:
         if not params["follow"]:
@@ -273,6 +288,8 @@ def builders() -> dict[str, Callable[[], click.Command]]:
     return {
         "exec": Exec,
         "logs": Logs,
+        "status": partial(Report, subcommands()["status.yml"]),
+        "releases": partial(Report, subcommands()["releases.yml"]),
         "shell": partial(LiveCommand, shell, _node_option()),
         "run": partial(LiveCommand, run, command, release),
         "forward": partial(LiveCommand, forward, ports, _node_option()),

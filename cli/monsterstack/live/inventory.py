@@ -8,7 +8,7 @@ import re
 import subprocess
 import time
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import click
@@ -17,6 +17,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import p
 
 from .. import playbook
 from ..access import Access
+from ..collection import BUNDLED, COLLECTION
 from ..project import Project
 from .ssh import Host
 
@@ -29,24 +30,39 @@ SHELL_STATE = ("_", "PWD", "OLDPWD", "SHLVL", "COLUMNS", "LINES")
 
 
 @dataclass(frozen=True)
+class StatusReads:
+    """What the status reads on a node, from playbooks/vars/common.yml."""
+
+    ca: str
+    has_backups: bool
+    has_postgres: bool
+    has_updates: bool
+
+
+@dataclass(frozen=True)
 class Inventory:
     """The nodes, the stacks that a command may mean, and the cache's file, if there is one.
 
-    `is_static` is true if no setting comes from a vault or a lookup.
+    `is_static` is true if no setting comes from a vault or a lookup. `listed` has all stacks, and
+    `status` is empty unless it was asked for.
     """
 
     hosts: list[Host]
     stacks: list[str]
     is_static: bool
     cache: Path | None = None
+    listed: list[str] = field(default_factory=list)
+    status: dict[str, StatusReads] = field(default_factory=dict)
 
     @classmethod
-    def load(cls, project: Project, access: Access) -> Inventory:
+    def load(cls, project: Project, access: Access, with_status: bool = False) -> Inventory:
         cache = cache_file(project, access)
         with contextlib.suppress(OSError, ValueError, LookupError, TypeError):
             if cache and time.time() - cache.stat().st_mtime < CACHE_SECONDS:
-                return cls._parse(cache.read_text(), cache)
-        text = _resolve(project, access)
+                text = cache.read_text()
+                if not with_status or all(map(_has_current_status, text.splitlines())):
+                    return cls._parse(text, cache)
+        text = _resolve(project, access, with_status)
         inventory = cls._parse(text, cache)
         has_password = any(host.ssh_password or host.sudo_password for host in inventory.hosts)
         if cache and inventory.is_static and not has_password:
@@ -58,7 +74,11 @@ class Inventory:
     def _parse(cls, text: str, cache: Path | None) -> Inventory:
         rows = [json.loads(line) for line in text.splitlines()]
         is_static = all(row.get("is_static") for row in rows)
-        return cls([Host(**row["host"]) for row in rows], rows[0]["stacks"], is_static, cache)
+        hosts, first = [Host(**row["host"]) for row in rows], rows[0]
+        status = {
+            one["host"]["name"]: StatusReads(**one["status"]) for one in rows if "status" in one
+        }
+        return cls(hosts, first["stacks"], is_static, cache, first.get("listed", []), status)
 
     def last_node(self, service: str) -> str:
         """Return the node on which a service was last found, or ""."""
@@ -71,6 +91,22 @@ class Inventory:
         with contextlib.suppress(OSError):
             if self.cache:
                 Path(f"{self.cache}.{service}").write_text(node)
+
+
+def _has_current_status(line: str) -> bool:
+    """Return whether a node's row has the status's values, and their files are as they were."""
+    row = json.loads(line)
+    return "status_files" in row and all(
+        (os.stat(path).st_ctime_ns if os.path.exists(path) else 0) == changed
+        for path, changed in row["status_files"].items()
+    )
+
+
+def vault_files(project: Project, access: Access) -> list[Path] | None:
+    """Return the inventory's encrypted files, or None if files do not determine the inventory."""
+    if (inputs := _read_inputs(project, access)) is None:
+        return None
+    return [file for file, content in inputs.items() if content.startswith(VAULT)]
 
 
 def cache_file(project: Project, access: Access) -> Path | None:
@@ -122,12 +158,11 @@ def _store(cache: Path, text: str) -> None:
             file.unlink()
 
 
-def _resolve(project: Project, access: Access) -> str:
+def _resolve(project: Project, access: Access, with_status: bool) -> str:
     """Return one line of JSON for each node. A pipe keeps the passwords off the disk."""
     import tempfile  # a cached run starts faster without it
 
-    inputs = _read_inputs(project, access) or {}
-    vaults = [str(file) for file, content in inputs.items() if content.startswith(VAULT)]
+    vaults = [str(file) for file in vault_files(project, access) or ()]
     reader, writer = os.pipe()
     play = Path(__file__).with_name("resolve") / "settings.yml"
     with open(reader) as pipe, tempfile.TemporaryFile("w+") as output:
@@ -140,6 +175,8 @@ def _resolve(project: Project, access: Access) -> str:
                 **playbook.project_settings(project),
                 "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
                 "ANSIBLE_RUN_TAGS": "all",
+                "MONSTERSTACK_VARIABLES": str(BUNDLED / COLLECTION / "playbooks/vars/common.yml"),
+                "MONSTERSTACK_WITH_STATUS": "true" if with_status else "",
                 "MONSTERSTACK_SETTINGS_FD": str(writer),
                 "MONSTERSTACK_VAULT_FILES": json.dumps(vaults),
             },

@@ -129,16 +129,19 @@ def _options(**values: object) -> list[str]:
 
 
 class Session(NodeSession):
-    """One run of node_program.py. One thread receives, and any may send. Raises NodeError."""
+    """One run of node_program.py, or of another `program` that sends frames.
 
-    def __init__(self, host: Host) -> None:
+    One thread receives, and any may send. Raises NodeError.
+    """
+
+    def __init__(self, host: Host, program: bytes = b"") -> None:
         if host.rejections:  # more attempts could lock the account
             raise LoginError(host.rejections[0])
         self.host = host
         self._received, self._errors = bytearray(), b""
         self._sending, self._sent_password = threading.Lock(), False
         # The program arrives as input, which keeps it out of sudo's log.
-        source = Path(node_program.__file__).read_bytes()
+        source = program or Path(node_program.__file__).read_bytes()
         loader = (
             f"import sys; print(end='{READY}', flush=True); "
             f"exec(sys.stdin.buffer.read({len(source)}))"

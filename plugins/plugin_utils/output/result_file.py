@@ -6,7 +6,6 @@ playbooks/callback_plugins imports this callback. Ansible loads that folder with
 whenever one of the playbooks is run or imported.
 """
 
-import json
 import os
 import time
 from collections.abc import Mapping
@@ -17,12 +16,12 @@ from ansible.module_utils.secrets import mask_secrets
 from ansible.plugins.callback import CallbackBase
 
 from ...module_utils.model.text import as_lines
-from ...module_utils.results import junit, notifications
+from ...module_utils.results import notifications
 from ...module_utils.results.run_result import RunResult
 from .. import _compat
 from .._compat import cli_option
-from ..runtime import ignored_folders, left_out
-from . import masks, notifier, printing, public_values
+from ..runtime import left_out
+from . import masks, notifier, printing, public_values, reports
 from .interruption import OpenReleases
 
 OURS = "monsterstack.swarm."
@@ -44,7 +43,7 @@ class CallbackModule(CallbackBase):
         self._unreachable: list[str] = []
         began = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(self._began))
         self._result = RunResult(name, began, dry_run=bool(cli_option("check")))
-        self._file = Path("artifacts", Path(name).stem, "result.json").absolute()
+        self._file = reports.result_file(name)
         # An interrupted run must not leave the previous run's result behind.
         self._file.unlink(missing_ok=True)
         self._file.with_name("junit.xml").unlink(missing_ok=True)
@@ -98,12 +97,8 @@ class CallbackModule(CallbackBase):
         document = self._result.document(
             time.time() - self._began, bool(stats.changed), errors, self._unreachable
         )
-        try:
-            ignored_folders.ensure_parent(self._file)
-            self._file.write_text(json.dumps(document, indent=2) + "\n", encoding="utf-8")
-            self._file.with_name("junit.xml").write_text(junit.report(document), encoding="utf-8")
-        except OSError as problem:
-            self._display.warning(f"The result of this run was not written: {problem}")
+        if problem := reports.write_result(self._file, document):
+            self._display.warning(problem)
         url = notifications.job_url(os.environ)
         events = notifications.events(document, self._result.announced, url)
         if events and (receivers := notifier.remembered()):

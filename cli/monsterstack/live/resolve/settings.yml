@@ -7,6 +7,7 @@
   hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
+  vars_files: ["{{ lookup('ansible.builtin.env', 'MONSTERSTACK_VARIABLES') }}"]
   tasks:
     - name: Send the settings to the command
       connection_settings:
@@ -14,3 +15,7 @@
         stacks: "{{ stacks | default([]) }}"
         advertised: "{{ swarm_advertise_address | default('') }}"
         python: "{{ ansible_python_interpreter | default(lookup('ansible.builtin.config', 'INTERPRETER_PYTHON')) }}"
+        status: >-
+          {{ {'ca': __status_ca, 'has_backups': __has_backups, 'has_postgres': __has_postgres, 'has_updates': __has_updates,
+              'ca_file': credentials_folder ~ '/edge_ca.pem'}
+             if lookup('ansible.builtin.env', 'MONSTERSTACK_WITH_STATUS') else {} }}

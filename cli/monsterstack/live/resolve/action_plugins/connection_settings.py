@@ -22,15 +22,21 @@ SETTING = re.compile(
     r"|ansible_(ssh_|become|sudo|host|port|user|password|private_key|connection|timeout"
     r"|control_path|python_interpreter)"
 )
+STATUS_SETTING = re.compile(
+    r"edge_(env|certificates|ca_key|ca_certificate)$|credentials_dir$|volume_backup_repository$"
+    r"|node_labels$|docker_engine_security_updates$"
+)
 # A lookup other than `env`, or access to variables whose names the template does not show.
 OPAQUE = re.compile(
     r"""\b(lookup|query|q)\s*\((?!\s*["'](ansible\.builtin\.)?env["'])|\b(hostvars|vars)\b"""
 )
 
 
-def is_static(variables: Mapping[str, Any], encrypted: Collection[str]) -> bool:
+def is_static(
+    variables: Mapping[str, Any], encrypted: Collection[str], names: re.Pattern[str] = SETTING
+) -> bool:
     """Return whether the settings, and all variables that they name, need no vault or lookup."""
-    used = set(filter(SETTING.match, variables))
+    used = set(filter(names.match, variables))
     pending = [variables[name] for name in used]
     while pending:
         value = pending.pop()
@@ -56,7 +62,8 @@ class ActionModule(ActionBase):
             )
         ssh_options = SSH_OPTIONS if connection.transport == "ssh" else ()
         listed = [stack.name for stack in stacks.read_stacks(args["stacks"])[0]]
-        settings = {
+        settings: dict[str, Any] = {
+            "listed": listed,
             "stacks": stacks.without_edge(listed) or [args["stack"]],
             "is_static": self._is_static(task_vars),
             "host": {
@@ -68,6 +75,11 @@ class ActionModule(ActionBase):
                 "advertised": str(args["advertised"] or ""),
             },
         }
+        if status := args["status"]:
+            settings["status"], file = status, status.pop("ca_file")
+            if is_static(task_vars, (), STATUS_SETTING):  # no secret is among these values
+                changed = os.stat(file).st_ctime_ns if os.path.exists(file) else 0
+                settings["status_files"] = {file: changed}
         with open(int(os.environ["MONSTERSTACK_SETTINGS_FD"]), "w", closefd=False) as pipe:
             # A password from a file or a prompt may be bytes.
             print(json.dumps(settings, default=os.fsdecode), file=pipe)

@@ -1,0 +1,144 @@
+"""`status`, `releases` and `logs` without Ansible: the playbooks' modules, and their reports.
+
+Whatever is unusual is left to the playbook, which can prompt, mask and explain.
+"""
+
+import os
+import re
+import sys
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import Future
+from pathlib import Path
+from typing import Any
+
+import click
+
+from ..collection import BUNDLED
+from ..project import Project
+from ..request import Request
+from . import inventory, modules
+from .inventory import Inventory
+from .ssh import Host, LateError, NodeError
+from .terminal import spawn
+
+USUAL_OPTIONS = {"-i", "-u", "--private-key"}
+USUAL_VALUES = {"stack", "service", "since", "grep", "lines"}
+PROMPTING = ("ask_pass", "ask_vault_pass", "vault_identity_list")
+# The messages of ssh for a host that Ansible could not reach either.
+UNREACHABLE = re.compile("connect to host|No route to host|connect failed")
+
+# A node's results by module.
+type Results = dict[str, dict[str, Any]]
+
+
+class UnusualError(Exception):
+    """The playbook must run instead."""
+
+
+def serve(request: Request, project: Project) -> None:
+    """Print the report and exit, or return without any output."""
+    callback = project.setting("stdout_callback")
+    if (
+        request.verbosity
+        or request.dry_run
+        or not request.values.keys() <= USUAL_VALUES
+        or not dict(request.access.given).keys() <= USUAL_OPTIONS
+        or any(map(project.setting, PROMPTING))
+        or callback not in ("", "monsterstack.swarm.concise")
+        or project.collections != BUNDLED
+        or (vaults := inventory.vault_files(project, request.access)) is None
+    ):
+        return
+    here = Path.cwd()
+    try:
+        sys.exit(Run(request, project).report(vaults))
+    except UnusualError, click.ClickException, OSError:
+        os.chdir(here)
+
+
+def _started[T](work: Callable[..., T], *arguments: object) -> Future[T]:
+    """Start work in a thread that, unlike an executor's, does not outlast Ctrl-C."""
+    future: Future[T] = Future()
+
+    def run() -> None:
+        try:
+            future.set_result(work(*arguments))
+        except Exception as problem:
+            future.set_exception(problem)
+
+    spawn(run)
+    return future
+
+
+class Run:
+    """One run in a playbook's place. Raises UnusualError."""
+
+    def __init__(self, request: Request, project: Project) -> None:
+        self._began, self._request, self._project = time.time(), request, project
+        self._name = request.command.name
+        self._inventory = Inventory.load(project, request.access, self._name == "status")
+        self._stack = self._chosen_stack()
+        self._left_out: dict[str, str] = {}
+        self._reads_backups = threading.Lock()
+        os.chdir(project.root)  # relative paths in the SSH settings start there
+
+    def _chosen_stack(self) -> str:
+        stack, usual = self._request.values.get("stack"), self._inventory.stacks
+        is_clear = stack in self._inventory.listed if stack else len(usual) == 1
+        if not (is_clear or self._name == "status"):
+            raise UnusualError
+        return stack or usual[0]
+
+    def report(self, vaults: list[Path]) -> int:
+        """Return the exit code."""
+        hosts = self._inventory.hosts
+        pending = {host.name: _started(self._read, host) for host in hosts}
+        # These imports take their time while the nodes work.
+        from . import vault_values
+
+        decrypting = _started(vault_values.read, self._project, vaults, self._inventory.cache)
+        from .report_output import Output
+
+        results = {name: future.result() for name, future in pending.items()}
+        if (secrets := decrypting.result()) is None:
+            raise UnusualError
+        secrets |= {text for host in hosts for text in (host.ssh_password, host.sudo_password)}
+        output = Output(self._request, self._inventory, self._stack, results, self._left_out)
+        if any(secret in output.text for secret in secrets if secret):
+            raise UnusualError
+        return output.print(self._began)
+
+    def _read(self, host: Host) -> Results:
+        """Run the modules that the playbook runs on this node."""
+        results: Results = {}
+        reads = self._inventory.status.get(host.name)
+
+        def run(module: str, **arguments: object) -> dict[str, Any]:
+            results[module] = modules.run(host, module, **arguments)
+            if results[module].get("failed"):
+                raise UnusualError
+            return results[module]
+
+        try:
+            if self._name == "logs":
+                values = {**self._request.values, "stack": self._stack}
+                count = int(values.pop("lines", self._request.command.variables["lines"].usual))
+                run("_containers", operation="logs", node=host.name, lines=count, **values)
+            elif self._name == "releases" and host.is_manager:
+                run("_swarm_info", only_releases=True)
+            elif self._name == "status" and reads:
+                if host.is_manager:
+                    answers = run("_swarm_info", drift=True, routes={"ca": reads.ca})["answers"]
+                    if answers and reads.has_backups and self._reads_backups.acquire(False):
+                        run("_volume_backup_info", fail=False)
+                if reads.has_postgres:
+                    run("_pgcluster", command="status")
+                if reads.has_updates:
+                    run("_patches_info")
+        except NodeError as problem:
+            if not (isinstance(problem, LateError) or UNREACHABLE.search(problem.message)):
+                raise
+            self._left_out[host.name] = problem.message.removeprefix(f"{host.name}: ")
+        return results

@@ -1,0 +1,89 @@
+# Copyright: (c) 2026, the monsterstack.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Run a module that only reads, on a node and without Ansible.
+
+The command sends this file through SSH, followed by a call of `main` with the module's sources.
+"""
+
+from __future__ import annotations
+
+import base64
+import gc
+import importlib
+import json
+import shutil
+import sys
+import zlib
+from collections.abc import Callable, Mapping
+from importlib.machinery import ModuleSpec
+from types import CodeType, ModuleType, SimpleNamespace
+from typing import Any, NoReturn
+
+PACKAGE = "plugins"
+
+
+class Importer:
+    """Imports `sources`, by dotted name. A package's own file is never needed, so all are empty."""
+
+    def __init__(self, sources: Mapping[str, str]) -> None:
+        self._sources = sources
+        self.compile: Callable[[bytes, str], CodeType] = lambda source, name: compile(
+            source, name, "exec", dont_inherit=True
+        )
+
+    def find_spec(self, name: str, *_place: object) -> ModuleSpec | None:
+        if name in self._sources:
+            return ModuleSpec(name, self)  # type: ignore[arg-type]
+        is_package = any(other.startswith(f"{name}.") for other in self._sources)
+        return ModuleSpec(name, None, is_package=True) if is_package else None
+
+    def create_module(self, _spec: ModuleSpec) -> None:
+        """Leave that to Python."""
+
+    def exec_module(self, module: ModuleType) -> None:
+        exec(self.compile(self._sources[module.__name__].encode(), module.__name__), vars(module))
+
+
+class Module:
+    """The part of AnsibleModule that such modules use. Its result leaves as SystemExit."""
+
+    check_mode = False
+    get_bin_path = staticmethod(shutil.which)
+
+    def __init__(self, given: Mapping[str, Any], argument_spec: Mapping[str, Any]) -> None:
+        self.params = _with_defaults(given, argument_spec)
+        self._warnings: list[str] = []
+        self.warn = self._warnings.append
+
+    def exit_json(self, **result: Any) -> NoReturn:
+        raise SystemExit({**result, "warnings": self._warnings})
+
+    def fail_json(self, **result: Any) -> NoReturn:
+        self.exit_json(failed=True, **result)
+
+
+def _with_defaults(given: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:
+    params = {name: given.get(name, option.get("default")) for name, option in spec.items()}
+    for name, option in spec.items():
+        if "options" in option and params[name] is not None:
+            params[name] = _with_defaults(params[name], option["options"])
+    return params
+
+
+def main(name: str, arguments: str, archive: str, cache: str) -> None:
+    """Send the module's result as a frame. `cache` is the folder for compiled code."""
+    gc.set_threshold(50_000)  # imports create many objects and almost no garbage
+    importer = Importer(json.loads(zlib.decompress(base64.b64decode(archive))))
+    sys.meta_path.insert(0, importer)
+    importer.compile = importlib.import_module(f"{PACKAGE}.plugin_utils.bytecode").Cache(cache).code
+    program = importlib.import_module(f"{PACKAGE}.module_utils.diagnostics.node_program")
+    controller = program.Controller()
+    controller.spawn(controller.send_heartbeats)
+    basic: Any = SimpleNamespace(
+        AnsibleModule=lambda argument_spec, **_more: Module(json.loads(arguments), argument_spec)
+    )
+    sys.modules["ansible.module_utils.basic"] = basic
+    try:
+        importlib.import_module(f"{PACKAGE}.modules.{name}").main()
+    except SystemExit as end:
+        controller.send(program.Frame.RESULT, json.dumps(end.code).encode())
