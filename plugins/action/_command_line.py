@@ -37,6 +37,7 @@ from ..plugin_utils.output.subcommands import Invocation
 from ..plugin_utils.preflight.phrases import dropped, whole_phrases
 from ..plugin_utils.preflight.skip_checks import skip_checks
 from ..plugin_utils.release.stack_inputs import describe
+from ..plugin_utils.runtime import early_login
 from ..plugin_utils.runtime.controller_action import ControllerAction
 from ..plugin_utils.runtime.vocabulary import (
     COLLECTION,
@@ -178,6 +179,9 @@ class ActionModule(ControllerAction):
         about = Asked(typed, stack, nodes, groups, unknown, playbooks, instances, outside)
         if said := rejections("command-line", [*findings, *refusals(operation, about)]):
             return printing.refuse(self, said)
+        may_stay_local = "preflight_offline" in task_vars or "add_staging.yml" in (run or ())
+        if args["reads_stack"] and not (may_stay_local or "dead" in typed):
+            early_login.start(self, [node for node in nodes if not limit or node in played])
         return {"changed": False, "typed": sorted(typed)}
 
     def _stack(

@@ -14,13 +14,14 @@ from collections.abc import Callable, Mapping, Set
 from types import SimpleNamespace
 from typing import Any
 
-from ansible import context
+from ansible import constants, context
 from ansible.module_utils._internal._secrets import _secret_masker
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultSecretsContext
+from ansible.playbook.play_context import PlayContext
 from ansible.playbook.role_include import IncludeRole
 from ansible.plugins.action import ActionBase
-from ansible.plugins.loader import action_loader
+from ansible.plugins.loader import action_loader, connection_loader
 from ansible.template import Templar
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
@@ -133,6 +134,30 @@ def task_variables(task: Any, host: str) -> dict[str, Any]:
         play=task.get_play(), host=manager._inventory.get_host(host), task=task
     )
     return found
+
+
+def shared_ssh_command(action: ActionBase, host: str) -> list[bytes]:
+    """Return the ssh command of a task on another host, up to the remote command.
+
+    It is empty unless the host has a shared SSH connection without a password.
+    """
+    variables = task_variables(action._task, host)
+    templar = action._templar.copy_with_new_env(available_variables=variables)
+    default = cli_option("connection") or constants.DEFAULT_TRANSPORT
+    transport = templar.template(variables.get("ansible_connection", default))
+    if transport not in ("ssh", "ansible.builtin.ssh") or action._play_context.password:
+        return []
+    connection = connection_loader.get("ssh", PlayContext())
+    task_keys = {**action._task.dump_attrs(), "timeout": action._play_context.timeout}
+    del task_keys["retries"]
+    options = connection._resolve_option_variables(variables, templar)
+    connection.set_options(task_keys=task_keys, var_options=options)
+    if connection.get_option("password") or connection.get_option("private_key"):
+        return []
+    connection.host = connection.get_option("host")
+    program = connection.get_option("ssh_executable")
+    command: list[bytes] = connection._build_command(program, "ssh", connection.host)
+    return command if getattr(connection, "_persistent", False) else []
 
 
 def host_variables(hostvars: Any, host: str) -> dict[str, Any]:

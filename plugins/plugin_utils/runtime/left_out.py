@@ -13,6 +13,8 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
+from . import early_login
+
 KEY = "left_out"
 
 
@@ -35,7 +37,8 @@ class Skipping(ActionBase):
     ) -> dict[str, Any]:
         """Return the result of `work`, or one that names the host as left out."""
         try:
-            return work()
+            with early_login.first_call(task_vars.get("inventory_hostname", "")):
+                return work()
         except AnsibleConnectionFailure as error:
             if not self.may_skip(task_vars):
                 raise
