@@ -13,7 +13,6 @@
 
     - name: Read services and releases
       monsterstack.swarm._swarm_info:
-        only_releases: true
       vars:
         __skip_unreachable: true
       register: __swarm_status

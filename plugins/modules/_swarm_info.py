@@ -23,10 +23,6 @@ options:
     description: Whether to check the networks that stacks share, for C(neighbours).
     type: bool
     default: false
-  only_releases:
-    description: Whether to read only what the list of releases needs.
-    type: bool
-    default: false
   routes:
     description:
       - Requests each route through the edge, for C(routes).
@@ -86,31 +82,14 @@ def read_acme_errors(engine: Engine, services: Iterable[Mapping[str, Any]]) -> d
     return served_certificates.refusals(demultiplex(b"".join(pieces)).splitlines())
 
 
-def _swarm_of(engine_info: Mapping[str, Any]) -> dict[str, Any]:
-    info: dict[str, Any] = engine_info.get("Swarm") or {}
-    if not info.get("ControlAvailable"):
-        raise EngineError(0, info.get("Error") or status.NO_MANAGER)
-    return info
-
-
-def read_releases(engine: Engine) -> dict[str, Any]:
-    """Return the releases, and the services without their tasks. Raises EngineError."""
-    _swarm_of(engine.get("/info"))
-    services = [service for service in engine.get("/services") if not is_run(service)]
-    releases = status.summarise_releases(engine.get("/configs"))
-    return {
-        "nodes": [],
-        "services": [*map(status.summarise_service, services)],
-        "releases": releases,
-    }
-
-
 def read_swarm(
     engine: Engine, with_neighbours: bool = False, with_topology: bool = False
 ) -> dict[str, Any]:
     """Return the swarm's state. Raises EngineError."""
     engine_info = engine.get("/info")
-    info = _swarm_of(engine_info)
+    info = engine_info.get("Swarm") or {}
+    if not info.get("ControlAvailable"):
+        raise EngineError(0, info.get("Error") or status.NO_MANAGER)
     with_runs = engine.get("/services", status="true")
     services = [service for service in with_runs if not is_run(service)]
     names = {service["ID"]: service["Spec"]["Name"] for service in services}
@@ -185,7 +164,6 @@ def main() -> None:
         argument_spec={
             "drift": {"type": "bool", "default": False},
             "neighbours": {"type": "bool", "default": False},
-            "only_releases": {"type": "bool", "default": False},
             "routes": {
                 "type": "dict",
                 "options": {
@@ -212,10 +190,7 @@ def main() -> None:
     try:
         # The timeout is short, because another manager may respond.
         engine = Engine(module.params["docker_host"], within=12)
-        if module.params["only_releases"]:
-            found = read_releases(engine)
-        else:
-            found = read_swarm(engine, module.params["neighbours"], module.params["topology"])
+        found = read_swarm(engine, module.params["neighbours"], module.params["topology"])
         if module.params["drift"]:
             found |= read_drift(module)
         if module.params["routes"] is not None:

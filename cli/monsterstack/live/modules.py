@@ -25,8 +25,12 @@ IMPORT = re.compile(r"^ *from (\.[\w.]*) import (\([^)]*\)|.*)", re.MULTILINE)
 
 def run(host: Host, module: str, **arguments: object) -> dict[str, Any]:
     """Return the module's result. Raises NodeError."""
-    call = f"main{(module, json.dumps(arguments), _archive(module), NODE_CACHE)!r}"
-    with contextlib.closing(Session(host, RUNNER.read_bytes() + call.encode())) as session:
+
+    def program() -> bytes:
+        call = f"main{(module, json.dumps(arguments), _archive(module), NODE_CACHE)!r}"
+        return RUNNER.read_bytes() + call.encode()
+
+    with contextlib.closing(Session(host, program)) as session:
         return dict(json.loads(dict(session.frames())[Frame.RESULT]))
 
 

@@ -49,7 +49,7 @@ class Output:
             for module, result in own.items():
                 registered[node][REGISTERED[module]] = result
                 self._result.take(module, node, {}, result)
-                warnings += result["warnings"]
+                warnings += result.get("warnings", ())
         report = _report(request, inventory, stack, registered)
         typed = {"stack": stack} if "stack" in request.values else {}
         invocation = Invocation(request.access.repeatable(), typed)

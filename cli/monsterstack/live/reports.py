@@ -3,6 +3,7 @@
 Whatever is unusual is left to the playbook, which can prompt, mask and explain.
 """
 
+import contextlib
 import os
 import re
 import sys
@@ -15,12 +16,19 @@ from typing import Any
 
 import click
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.containers import (
+    filters,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.node_session import (
+    target,
+)
+
 from ..collection import BUNDLED
 from ..project import Project
 from ..request import Request
-from . import inventory, modules
+from . import inventory, modules, vault_values
 from .inventory import Inventory
-from .ssh import Host, LateError, NodeError
+from .ssh import Host, LateError, NodeError, Session
 from .terminal import spawn
 
 USUAL_OPTIONS = {"-i", "-u", "--private-key"}
@@ -72,6 +80,23 @@ def _started[T](work: Callable[..., T], *arguments: object) -> Future[T]:
     return future
 
 
+def _read_releases(host: Host, stack: str) -> dict[str, Any]:
+    """Return the part of _swarm_info's result that lists the releases, which needs no module."""
+    with contextlib.closing(Session(host)) as session:
+        targets = [target(path, filters=filters(stack)) for path in ("/services", "/configs")]
+        services, configs = session.call("get", targets=targets)
+    # By now, the main thread has imported these.
+    from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import status
+    from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import schedule
+
+    return {
+        "answers": True,
+        "nodes": [],
+        "services": [status.summarise_service(one) for one in services if not schedule.is_run(one)],
+        "releases": status.summarise_releases(configs),
+    }
+
+
 class Run:
     """One run in a playbook's place. Raises UnusualError."""
 
@@ -95,11 +120,8 @@ class Run:
         """Return the exit code."""
         hosts = self._inventory.hosts
         pending = {host.name: _started(self._read, host) for host in hosts}
-        # These imports take their time while the nodes work.
-        from . import vault_values
-
         decrypting = _started(vault_values.read, self._project, vaults, self._inventory.cache)
-        from .report_output import Output
+        from .report_output import Output  # this takes its time while the nodes work
 
         results = {name: future.result() for name, future in pending.items()}
         if (secrets := decrypting.result()) is None:
@@ -127,7 +149,7 @@ class Run:
                 count = int(values.pop("lines", self._request.command.variables["lines"].usual))
                 run("_containers", operation="logs", node=host.name, lines=count, **values)
             elif self._name == "releases" and host.is_manager:
-                run("_swarm_info", only_releases=True)
+                results["_swarm_info"] = _read_releases(host, self._stack)
             elif self._name == "status" and reads:
                 if host.is_manager:
                     answers = run("_swarm_info", drift=True, routes={"ca": reads.ca})["answers"]

@@ -11,7 +11,7 @@ import shlex
 import socket
 import subprocess
 import threading
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -134,19 +134,21 @@ class Session(NodeSession):
     One thread receives, and any may send. Raises NodeError.
     """
 
-    def __init__(self, host: Host, program: bytes = b"") -> None:
+    def __init__(
+        self, host: Host, program: Callable[[], bytes] = Path(node_program.__file__).read_bytes
+    ) -> None:
         if host.rejections:  # more attempts could lock the account
             raise LoginError(host.rejections[0])
         self.host = host
         self._received, self._errors = bytearray(), b""
         self._sending, self._sent_password = threading.Lock(), False
         # The program arrives as input, which keeps it out of sudo's log.
-        source = program or Path(node_program.__file__).read_bytes()
         loader = (
             f"import sys; print(end='{READY}', flush=True); "
-            f"exec(sys.stdin.buffer.read({len(source)}))"
+            "exec(sys.stdin.buffer.read(int(sys.stdin.buffer.readline())))"
         )
         self._start([*shlex.split(host.python), "-ISc", loader])
+        source = program()  # during the login
         try:
             while READY.encode() not in self._received:
                 self._receive_more()
@@ -157,7 +159,7 @@ class Session(NodeSession):
             self.close()
             raise
         self._received.clear()  # a login script may have printed something
-        self._write(source)
+        self._write(b"%d\n%s" % (len(source), source))
 
     def _start(self, words: list[str]) -> None:
         self._wire, wire = socket.socketpair()

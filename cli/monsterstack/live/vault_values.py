@@ -8,8 +8,6 @@ from pathlib import Path
 
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import public_values
-
 from .. import playbook
 from ..project import Project
 
@@ -44,6 +42,9 @@ def read(project: Project, files: Sequence[Path], cache: Path | None) -> set[str
 
 def _secrets(text: bytes) -> Iterator[str]:
     """Read the files' joined texts variable by variable, because a name may be in several."""
+    # Most runs need no vault, and start faster without this import.
+    from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import public_values
+
     for document in yaml.compose_all(text, yaml.BaseLoader):
         for key, node in document.value:
             variable = {key.value: yaml.BaseLoader("").construct_document(node)}

@@ -13,6 +13,7 @@ import importlib
 import json
 import shutil
 import sys
+import threading
 import zlib
 from collections.abc import Callable, Mapping
 from importlib.machinery import ModuleSpec
@@ -26,7 +27,7 @@ class Importer:
     """Imports `sources`, by dotted name. A package's own file is never needed, so all are empty."""
 
     def __init__(self, sources: Mapping[str, str]) -> None:
-        self._sources = sources
+        self._sources, self._loading = sources, threading.RLock()
         self.compile: Callable[[bytes, str], CodeType] = lambda source, name: compile(
             source, name, "exec", dont_inherit=True
         )
@@ -40,8 +41,22 @@ class Importer:
     def create_module(self, _spec: ModuleSpec) -> None:
         """Leave that to Python."""
 
-    def exec_module(self, module: ModuleType) -> None:
-        exec(self.compile(self._sources[module.__name__].encode(), module.__name__), vars(module))
+    def exec_module(self, proxy: ModuleType) -> None:
+        """Run the file when a name in it is first used. Imports cost a node more than the work.
+
+        importlib's LazyLoader is not safe for threads before Python 3.12.
+        """
+        name, real = proxy.__name__, ModuleType(proxy.__name__)
+        vars(real).update(vars(proxy))
+
+        def attribute(key: str) -> Any:
+            with self._loading:
+                if sys.modules[name] is proxy and key != "__path__":
+                    sys.modules[name] = real
+                    exec(self.compile(self._sources[name].encode(), name), vars(real))
+            return getattr(real, key)
+
+        vars(proxy)["__getattr__"] = attribute
 
 
 class Module:

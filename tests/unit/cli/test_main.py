@@ -79,6 +79,7 @@ def invoke(line):
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(os, "execve", execve)
+        patch.setattr("monsterstack.live.reports.serve", lambda *_: None)  # test_reports.py has it
         patch.chdir(Path.cwd())
         result = CliRunner().invoke(application(), line, catch_exceptions=False)
     run.code, run.output = result.exit_code, result.output
