@@ -11,13 +11,16 @@ INTERVAL = 0.1  # seconds between two requests
 class Client:
     """Requests a page over a kept connection while its block runs.
 
-    `live_at` is the monotonic time of the first response with the text `wanted`.
+    `live_at` is the monotonic time of the first response for which `is_new` is true.
     """
 
     def __init__(
-        self, connect: Callable[[], http.client.HTTPConnection], host: str, wanted: str
+        self,
+        connect: Callable[[], http.client.HTTPConnection],
+        host: str,
+        is_new: Callable[[str], bool],
     ) -> None:
-        self._connect, self._host, self._wanted = connect, host, wanted
+        self._connect, self._host, self._is_new = connect, host, is_new
         self._connection: http.client.HTTPConnection | None = None
         self._stopped, self.is_live = threading.Event(), threading.Event()
         self._thread = threading.Thread(target=self._poll, daemon=True)
@@ -26,8 +29,8 @@ class Client:
 
     def __enter__(self) -> Client:
         # The handshake precedes the measurement.
-        if self._wanted in (self._read() or ""):
-            raise SystemExit(f"{self._host} has the new text before its release.")
+        if (text := self._read()) is None or self._is_new(text):
+            raise SystemExit(f"{self._host} does not serve the old page before the release.")
         self._thread.start()
         return self
 
@@ -45,7 +48,7 @@ class Client:
             self.requests += 1
             if text is None:
                 self.lost += 1
-            elif self._wanted in text and not self.is_live.is_set():
+            elif self._is_new(text) and not self.is_live.is_set():
                 self.live_at = time.monotonic()
                 self.is_live.set()
 

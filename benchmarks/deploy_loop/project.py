@@ -3,34 +3,36 @@
 # The tests' helpers have no types.
 # mypy: allow-untyped-calls
 
+import json
 import shutil
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
 import yaml
 
 from tests.machines.applications import Browser
-from tests.machines.cluster import Run, cluster, until
+from tests.machines.cluster import PROJECT, Run, cluster
 from tests.machines.command import KEPT, monsterstack
 
 HERE = Path(__file__).resolve().parent
 SOURCES, INVENTORY = HERE / "application", HERE / "inventory"
 STACK, DOMAIN = "shop", "shop.test"
 SECRET_KEY = "the-secret-key-of-the-tests"
-COMPOSE, DEFINITION = "compose.yml", f"stacks/{STACK}/definition.yml"
+COMPOSE = "compose.yml"
 VARIABLES = "inventory/group_vars/all/cluster.yml"
 
 
 class Project:
     """The project's folder stays after a run, so that commands can be typed in it."""
 
-    def __init__(self) -> None:
-        self.node = cluster().managers[0]
+    def __init__(self, stack: str = STACK, domain: str = DOMAIN, checkout: Path = PROJECT) -> None:
+        self.node, self.domain, self._checkout = cluster().managers[0], domain, checkout
         home = KEPT / f"{cluster().machines.name}-{self.node.name}"
-        self.folder, self._saved = home / STACK, home / "saved"
+        self.folder, self._saved = home / stack, home / f"{stack}.made"
 
     def succeed(self, *words: str) -> Run:
-        run: Run = monsterstack(self.folder, *words)
+        run: Run = monsterstack(self.folder, *words, version=self._checkout)
         assert run.code == 0, run.output
         return run
 
@@ -51,12 +53,11 @@ class Project:
         self.write(name, yaml.safe_dump(document, sort_keys=False))
 
     def is_saved(self) -> bool:
-        """Return whether an earlier run has made the project."""
-        return self._saved.exists()
+        """Return whether an earlier run has made the project for this swarm."""
+        return self._saved.exists() and self._saved.read_text() == self._swarm()
 
-    def restore(self) -> None:
-        """Return all files to their state after the first `apply`. The cluster stays as it is."""
-        _copy(self._saved, self.folder)
+    def _swarm(self) -> str:
+        return str(self.node.run("docker info --format '{{.Swarm.NodeID}}'"))
 
     def _browser(self, name: str) -> Browser:
         return Browser(name, self.node.address, cluster().credentials / "edge_ca.pem")
@@ -68,43 +69,39 @@ class Project:
         """Return the text of page.txt, as the site serves it. Raises OSError if it does not."""
         return str(self._browser(name).request("/")).strip()
 
-    def tasks(self) -> set[str]:
-        return cluster().stack_tasks(STACK)
-
-    def create(self) -> None:
-        """Make the project and apply it."""
-        self.init()
-        self.succeed("apply")
-        self.succeed("deploy")  # `apply` keeps the running tag, and so an earlier run's sources
-        until(lambda: self.page() == "edition-1", 60, DOMAIN)
-        _copy(self.folder, self._saved)
-
-    def init(self) -> None:
-        """Make the project with `init`.
+    def init(self, prepare: Callable[[], None] = lambda: None, is_guest: bool = False) -> None:
+        """Make the project with `init`, after `prepare` has changed its sources.
 
         The credentials are the inventory's, so a cluster of an earlier run is not installed again.
+        A guest leaves the cluster's settings and the edge to that inventory.
         """
-        _copy(SOURCES, self.folder)
+        shutil.rmtree(self.folder, ignore_errors=True)
+        shutil.copytree(SOURCES, self.folder, ignore=shutil.ignore_patterns("__pycache__"))
         lab = cluster().machines
         python = f"{lab.gateway}:{lab.mirror_port}/debian-python:3.13"
         self.write(".env", f"SECRET_KEY={SECRET_KEY}\nALLOWED_HOSTS=.test\nPYTHON_IMAGE={python}\n")
-        if (self._saved / ".vault-password").exists():
-            shutil.copy(self._saved / ".vault-password", self.folder)
-        self.succeed("init", ".", "--host", f"ops@{self.node.address}", "--domain", DOMAIN)
-        self.edit("inventory/hosts.yml", " m1:", f" {self.node.name}:")
+        prepare()
+        self.succeed("init", ".", "--host", f"ops@{self.node.address}", "--domain", self.domain)
+        shutil.copy(cluster().inventory / "hosts.yml", self.folder / "inventory")
         variables = (self.folder / VARIABLES).parent
         for name in ("lab.yml", "shared"):  # the lab's key and mirror
             (variables / name).symlink_to((cluster().inventory / "group_vars/all" / name).resolve())
         self.merge(VARIABLES, {"credentials_dir": str(cluster().credentials)})
-        _copy(self.folder, self._saved)
+        if is_guest:
+            self.merge(VARIABLES, {"stacks": [self.folder.name]})
+            self._saved.write_text(self._swarm())
 
 
-def _copy(source: Path, target: Path) -> None:
-    """Make the target a copy of the source. The target folder itself stays, for open shells."""
-    for old in target.glob("*"):
-        shutil.rmtree(old) if old.is_dir() and not old.is_symlink() else old.unlink()
-    skipped = shutil.ignore_patterns("__pycache__", "artifacts")
-    shutil.copytree(source, target, symlinks=True, ignore=skipped, dirs_exist_ok=True)
+def ensure_edge(names: Sequence[str]) -> None:
+    """Give the inventory's cluster an edge with certificates, so that no release changes it."""
+    try:
+        for name in names:
+            Project().connect(name).close()
+    except OSError:
+        print("Setting up the edge.", flush=True)
+        variables = {"stacks": ["edge"], "edge_names": names}
+        run = cluster().playbook("site.yml", "-e", json.dumps(variables))
+        assert run.code == 0, run.output
 
 
 def _merged(old: Any, new: Any) -> Any:

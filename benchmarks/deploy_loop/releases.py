@@ -1,54 +1,40 @@
-"""The releases that are timed: the collection's, and the stand-in's."""
+"""The commands that are timed, for one checkout with a project and a stack of its own."""
 
 import json
 import os
 import shlex
 import shutil
+import subprocess
 import sys
-import sysconfig
 import uuid
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from http.client import HTTPException
+from functools import cached_property
 from pathlib import Path
-from typing import NamedTuple
-
-import yaml
 
 from benchmarks.deploy_loop import project
-from tests.machines.cluster import ARTIFACTS, PROJECT, cluster, run_here, until
+from tests.machines.cluster import ARTIFACTS, cluster, run_here
+from tests.machines.command import KEPT
 
-HERE = Path(__file__).resolve().parent
 LOG = ARTIFACTS / "deploy-loop.log"
-PLAYBOOK = str(Path(sysconfig.get_path("scripts")) / "ansible-playbook")
-TWIN = "stand-in"  # a second instance of the stack, which only the stand-in updates
-TWIN_HOST, TWIN_SERVICE = f"{TWIN}.test", f"{TWIN}_web"
+SOCKETS = KEPT / "ssh"
 # The watch follows the first new response, so a short one only saves the benchmark's time.
 SHORT_WATCH = {"deploy": {"update_config": {"monitor": "1s"}}}
-WORKERS = ("worker", "scheduler")
+DJANGO_SERVICES = 20
+# A version removes the others' caches when it installs its own. It leaves one that is there.
+KEEP_CACHES = (
+    "cd /var/cache/monsterstack-swarm && mkdir -p benchmark && "
+    "cp -an python/. benchmark; cp -an benchmark/. python; true"
+)
 
 
 @dataclass(frozen=True)
-class Release:
-    """A program that brings the text `wanted` to the page of `host`."""
+class Action:
+    """Commands that run in a row. `is_new` recognises a page that shows their effect."""
 
-    command: list[str]
-    folder: Path
-    variables: Mapping[str, str]
-    host: str
-    wanted: str
-    finish: Callable[[], object]  # runs untimed, once the text is live
-
-    def run(self, more: Mapping[str, str] | None = None) -> str:
-        """Return the program's output. A failure ends the benchmark."""
-        inherited = {name: text for name, text in os.environ.items() if "ANSIBLE_" not in name}
-        variables = {**inherited, "NO_COLOR": "1", "LC_ALL": "C.UTF-8", **self.variables}
-        done = run_here(self.command, self.folder, {**variables, **(more or {})}, 900)
-        with LOG.open("a", encoding="utf-8") as log:
-            log.write(f"$ {shlex.join(self.command)}\n{done.stdout}\n")
-        if done.returncode:
-            raise SystemExit(f"{shlex.join(self.command)} has failed:\n{done.stdout}")
-        return str(done.stdout)
+    commands: Sequence[Sequence[str]]
+    is_new: Callable[[str], bool] | None = None
+    variables: Mapping[str, str] | None = None
 
 
 def new_text() -> str:
@@ -56,142 +42,112 @@ def new_text() -> str:
     return uuid.uuid4().hex[:12]
 
 
-def write_application(folder: Path, application: str) -> None:
-    """Turn the Django sources in a folder into an application whose page also shows NOTE."""
+def host_of(application: str, side: str) -> str:
+    return f"{application}-{side}.test"
+
+
+def write_application(site: project.Project, application: str) -> None:
+    """Turn the Django sources into an application whose page also shows NOTE and its container."""
+    folder = site.folder
+    site.write(".env", f"{(folder / '.env').read_text()}NOTE=none\n")
+    services = {"web": {"environment": {"NOTE": "${NOTE}"}, **SHORT_WATCH}}
     if application == "django":
-        urls = folder / "shop/urls.py"
-        text = urls.read_text().replace("from django.conf", "import os\nfrom django.conf")
-        urls.write_text(text.replace("read_text()", 'read_text() + os.environ.get("NOTE", "")'))
-        return
-    for name in ("shop", "files"):
-        shutil.rmtree(folder / name)
-    (folder / "start.sh").unlink()
-    for name in ("Dockerfile", "app.py"):
-        shutil.copy(HERE / "tiny" / name, folder)
+        site.edit("shop/urls.py", "from django.conf", "import os\nfrom django.conf")
+        more = """ + f'{os.environ["NOTE"]} {os.uname().nodename}'"""
+        site.edit("shop/urls.py", "read_text()", f"read_text(){more}")
+        worker = {"image": "${PYTHON_IMAGE}", "command": "sleep infinity", "init": True}
+        worker |= {"restart": "unless-stopped", **SHORT_WATCH}
+        services |= {f"worker{number}": worker for number in range(1, DJANGO_SERVICES)}
+    else:
+        for name in ("shop", "files"):
+            shutil.rmtree(folder / name)
+        (folder / "start.sh").unlink()
+        for name in ("Dockerfile", "app.py"):
+            shutil.copy(project.HERE / "tiny" / name, folder)
+    site.merge(project.COMPOSE, {"services": json.loads(json.dumps(services))})  # without anchors
 
 
-def set_up(site: project.Project, again: bool) -> None:
-    """Apply the project and the stand-in's stack, unless they respond already."""
-    if again or not (site.is_saved() and _responds(site, project.DOMAIN)):
-        print("Applying the project.", flush=True)
-        site.create()
-    site.restore()
-    if _responds(site, TWIN_HOST):
-        return
-    print("Deploying the stand-in's stack.", flush=True)
-    site.edit(project.DEFINITION, "stack ~ '.preview.' ~ domain", "stack ~ '.test'")
-    site.merge(project.VARIABLES, {"stacks": [{"name": TWIN, "from": project.STACK}, "edge"]})
-    site.merge(project.COMPOSE, {"services": {"web": SHORT_WATCH}})
-    site.succeed("deploy", "--stack", TWIN)
-    site.restore()
-    until(lambda: _responds(site, TWIN_HOST), 60, TWIN_HOST)
+def close_connections() -> None:
+    """Make the next command log in anew."""
+    for path in SOCKETS.glob("*"):
+        subprocess.run(["ssh", "-O", "exit", "-S", path, "node"], capture_output=True, check=False)
 
 
-def _responds(site: project.Project, host: str) -> bool:
-    try:
-        return bool(site.page(host))
-    except OSError, HTTPException:
-        return False
+class Side:
+    """One checkout. It made its project itself, as a second project of the cluster."""
 
+    def __init__(self, name: str, application: str, checkout: Path) -> None:
+        self.name, self._application, self._checkout = name, application, checkout
+        self.site = project.Project(f"{application}-{name}", host_of(application, name), checkout)
+        self._history: list[tuple[int, str]] = []  # each edit's release and text
+        self._replicas = 1
 
-class StandIn:
-    """Releases edits of `application` into its own stack, behind the same edge."""
+    def run(self, action: Action, more: Mapping[str, str] | None = None) -> str:
+        """Return the commands' output. A failure ends the benchmark."""
+        variables = {name: text for name, text in os.environ.items() if "ANSIBLE_" not in name}
+        variables |= {
+            "PYTHONPATH": f"{self._checkout}/cli:{self._checkout}/collections",
+            "ANSIBLE_SSH_CONTROL_PATH_DIR": str(SOCKETS),
+            "NO_COLOR": "1",
+            **(action.variables or {}),
+            **(more or {}),
+        }
+        output = ""
+        for words in action.commands:
+            command = [sys.executable, "-P", "-m", "monsterstack", *words]
+            done = run_here(command, self.site.folder, variables, 900, typed="")
+            output += f"{self.site.folder.name}$ monsterstack {shlex.join(words)}\n{done.stdout}"
+            if done.returncode:
+                raise SystemExit(output)
+        with LOG.open("a", encoding="utf-8") as log:
+            print(output, file=log)
+        return output
 
-    def __init__(self, site: project.Project, application: str) -> None:
-        self._node, self._sources = site.node, site.folder.with_name(TWIN)
-        shutil.rmtree(self._sources, ignore_errors=True)
-        shutil.copytree(project.SOURCES, self._sources)
-        write_application(self._sources, application)
-        running = cluster().service(TWIN_SERVICE)["TaskTemplate"]["ContainerSpec"]["Image"]
-        self._repository = f"{running.partition('/')[0]}/{TWIN}"
-        values = dict(line.split("=", 1) for line in (site.folder / ".env").read_text().split())
-        self._base = values["PYTHON_IMAGE"]
+    def set_up(self) -> None:
+        """Make the project unless an earlier run has, and release it to fill the caches."""
+        if not self.site.is_saved():
+            self.site.init(lambda: write_application(self.site, self._application), is_guest=True)
+        self.run(self.edit())
+        self.note_edit()
+        cluster().managers[0].run(KEEP_CACHES)
 
-    def edit(self) -> Release:
-        text = new_text()
-        (self._sources / "page.txt").write_text(text)
-        inputs = {"sources": str(self._sources), "base": self._base, "service": TWIN_SERVICE}
-        inputs["image"] = f"{self._repository}:t{text}"
-        command = [PLAYBOOK, "-i", str(cluster().inventory), "-e", json.dumps(inputs)]
-        variables = {"ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg")}
-        variables["ANSIBLE_STDOUT_CALLBACK"] = "default"
-        command.append(str(HERE / "stand_in.yml"))
-        return Release(command, PROJECT, variables, TWIN_HOST, text, self._await_old_task)
+    def edit(self) -> Action:
+        self.site.write("page.txt", text := new_text())
+        return Action([["deploy"]], lambda page: text in page)
 
-    def _await_old_task(self) -> None:
-        """The playbook ends before Swarm's update, which must not slow the next release down."""
-        count = f"$(docker ps -qf label=com.docker.swarm.service.name={TWIN_SERVICE} | wc -l)"
-        loop = f"until [ {count} = 1 ]; do sleep 0.5; done"
-        self._node.run(f"timeout 90 sh -c {shlex.quote(loop)}")
-
-
-class Recorded(NamedTuple):
-    """A good release, and the text of its page.txt."""
-
-    number: int
-    page: str
-
-
-class Ours:
-    """Releases the project with `checkout`. A `way` is command or playbook."""
-
-    def __init__(self, site: project.Project, application: str, checkout: Path) -> None:
-        self._site, self._checkout = site, checkout
-        self._history: list[Recorded] = []
-        site.restore()
-        write_application(site.folder, application)
-        web = {"environment": {"NOTE": "${NOTE}"}, **SHORT_WATCH}
-        site.merge(project.COMPOSE, {"services": {"web": web}})
-        site.succeed("env", "set", "NOTE=none")
-
-    def add_migration(self) -> None:
-        """Add two workers and an empty job, all from the web service's build."""
-        web = yaml.safe_load((self._site.folder / project.COMPOSE).read_text())["services"]["web"]
-        shared = {key: web[key] for key in ("build", "environment")}
-        waits = {"depends_on": {"migrate": {"condition": "service_completed_successfully"}}}
-        worker = {"command": "sleep infinity", "init": True, "restart": "unless-stopped"}
-        services = dict.fromkeys(WORKERS, shared | waits | worker | SHORT_WATCH)
-        services["migrate"] = shared | {"command": "python3 -c pass", "restart": "no"}
-        self._site.merge(project.COMPOSE, {"services": {**services, "web": waits}})
-
-    def edit(self, way: str) -> Release:
-        self._site.write("page.txt", text := new_text())
-        return self._deploy(way, text)
-
-    def variable(self, way: str) -> Release:
-        self._site.succeed("env", "set", f"NOTE={(text := f'note-{new_text()}')}")
-        return self._deploy(way, text)
-
-    def no_op(self, way: str) -> Release:
-        return self._deploy(way, "")
-
-    def can_roll_back(self) -> bool:
-        """Return whether the last two releases have different images."""
-        return len({release.page for release in self._history[-2:]}) == 2
-
-    def rollback(self, way: str) -> Release:
-        number, page = self._history[-2]
-        self._site.write("page.txt", page)  # a later row starts from the running sources
-        if way == "command":
-            return self._release(way, ["rollback", str(number)], page)
-        return self._release(way, ["monsterstack.swarm.rollback", "-e", f"release={number}"], page)
-
-    def _deploy(self, way: str, wanted: str) -> Release:
-        name = "deploy" if way == "command" else "monsterstack.swarm.rolling_update"
-        return self._release(way, [name], wanted)
-
-    def _release(self, way: str, words: list[str], wanted: str) -> Release:
-        collections = f"{self._checkout}/collections"
-        if way == "command":
-            command = [sys.executable, "-m", "monsterstack", *words]
-            variables = {"PYTHONPATH": f"{self._checkout}/cli:{collections}"}
-        else:
-            command, variables = [PLAYBOOK, *words], {"ANSIBLE_COLLECTIONS_PATH": collections}
-        return Release(
-            command, self._site.folder, variables, project.DOMAIN, wanted, self._remember
-        )
-
-    def _remember(self) -> None:
-        newest = max(self._site.folder.glob("artifacts/*/result.json"), key=os.path.getmtime)
+    def note_edit(self) -> None:
+        newest = max(self.site.folder.glob("artifacts/*/result.json"), key=os.path.getmtime)
         number = json.loads(newest.read_text())["releases"][-1]["number"]
-        self._history.append(Recorded(number, (self._site.folder / "page.txt").read_text()))
+        self._history.append((number, (self.site.folder / "page.txt").read_text()))
+
+    def rollback(self) -> Action:
+        """Go back and forth between the last two edits."""
+        if len(self._history) < 2:
+            self.run(self.edit())
+            self.note_edit()
+        self._history.append(self._history.pop(-2))
+        number, text = self._history[-1]
+        self.site.write("page.txt", text)  # a later row starts from the running sources
+        return Action([["rollback", str(number)]], lambda page: text in page)
+
+    @cached_property
+    def _sets_and_deploys(self) -> bool:
+        return "--deploy" in self.run(Action([["env", "set", "--help"]]))
+
+    def variable(self) -> Action:
+        words = ["env", "set", f"NOTE={(text := f'note-{new_text()}')}"]
+        apart = [words, ["deploy", "--values-only"]]
+        commands = [[*words, "--deploy"]] if self._sets_and_deploys else apart
+        return Action(commands, lambda page: text in page)
+
+    def scale(self) -> Action:
+        """Add a replica. A page ends with its container's name, which begins the container's ID."""
+        self._replicas += 1
+        running = cluster().containers(f"{self.site.folder.name}_web")
+        known = tuple(container for _node, container in running)
+        return Action([["scale", f"web={self._replicas}"]], lambda page: not page.endswith(known))
+
+    def scale_back(self) -> None:
+        if self._replicas > 1:
+            self._replicas = 1
+            self.run(Action([["scale", "web=1"]]))

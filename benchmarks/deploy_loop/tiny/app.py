@@ -1,4 +1,4 @@
-"""Serves page.txt and the variable NOTE, and finishes its requests before it stops."""
+"""Serves page.txt, the variable NOTE and the host's name. Finishes its requests when it stops."""
 
 import os
 import signal
@@ -10,15 +10,12 @@ from socketserver import ThreadingTCPServer
 class Page(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         with open("page.txt", encoding="utf-8") as file:
-            body = (file.read() + os.environ.get("NOTE", "")).encode()
+            body = f"{file.read()}{os.environ.get('NOTE', '')} {os.uname().nodename}".encode()
         self.send_response(200)
         self.send_header("Content-Type", "text/plain")
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
-
-    def log_message(self, *_args: object) -> None:
-        """Discard the request log."""
 
 
 if __name__ == "__main__":
