@@ -1,5 +1,6 @@
 """Print a report and write its result.json, as the callbacks do for a playbook."""
 
+import contextlib
 import time
 from collections.abc import Mapping
 from pathlib import Path
@@ -70,7 +71,8 @@ class Output:
             lines = [f"Failed after {seconds:.0f} s:", *lines]
         elif nodes := ", ".join(result.left_out):
             lines = [*lines, f"Finished in {seconds:.0f} s. Warning: unreachable nodes: {nodes}."]
-        show("\n".join(lines))
+        with contextlib.suppress(SystemExit):  # a playbook outlives its reader too
+            show("\n".join(lines))
         return FAILED if self._has_failed else 0
 
 

@@ -11,6 +11,7 @@ import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -31,6 +32,7 @@ from .inventory import Inventory
 from .ssh import Host, LateError, NodeError, Session
 from .terminal import spawn
 
+NO_PROMPT = modules.ROOT / "plugins/plugin_utils/runtime/no-prompt"
 USUAL_OPTIONS = {"-i", "-u", "--private-key"}
 USUAL_VALUES = {"stack", "service", "since", "grep", "lines"}
 PROMPTING = ("ask_pass", "ask_vault_pass", "vault_identity_list")
@@ -118,7 +120,7 @@ class Run:
 
     def report(self, vaults: list[Path]) -> int:
         """Return the exit code."""
-        hosts = self._inventory.hosts
+        hosts = [replace(host, askpass=str(NO_PROMPT)) for host in self._inventory.hosts]
         pending = {host.name: _started(self._read, host) for host in hosts}
         decrypting = _started(vault_values.read, self._project, vaults, self._inventory.cache)
         from .report_output import Output  # this takes its time while the nodes work

@@ -61,6 +61,7 @@ class Host:
     sudo: Mapping[str, Any]
     rejections: list[str] = field(default_factory=list)
     advertised: str = ""  # the inventory's swarm_advertise_address
+    askpass: str = ""  # the program for questions of ssh, if the inventory has no password
 
     @property
     def ssh_password(self) -> str:
@@ -77,11 +78,13 @@ class Host:
 
     def environment(self) -> dict[str, str]:
         askpass = {
-            "SSH_ASKPASS": str(Path(__file__).with_name("askpass")),
+            "SSH_ASKPASS": str(Path(__file__).with_name("askpass"))
+            if self.ssh_password
+            else self.askpass,
             "SSH_ASKPASS_REQUIRE": "force",
             "MONSTERSTACK_SSH_PASSWORD": self.ssh_password,
         }
-        return {**os.environ, **(askpass if self.ssh_password else {})}
+        return {**os.environ, **(askpass if self.ssh_password or self.askpass else {})}
 
     def _sudo_command(self) -> list[str]:
         user = self.sudo.get("become_user") or "root"
