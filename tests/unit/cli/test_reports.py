@@ -70,7 +70,7 @@ def test_a_wrong_service_fails_as_in_the_playbook(run, engine):
 
 def test_releases_lists_the_records(run, engine):
     record = {"stack": "shop", "number": 7, "tag": "2", "verdict": "converged", "images": {}}
-    record |= {"when": "2026-01-01T00:00:00Z", "by": "ann"}
+    record |= {"when": "2026-01-01T00:00:00Z", "who": "ann"}
     spec = {"Labels": {"monsterstack.swarm.release": "7"}}
     spec["Data"] = base64.b64encode(json.dumps(record).encode()).decode()
     engine.routes["/configs"] = [{"Spec": spec}]
