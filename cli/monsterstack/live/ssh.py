@@ -11,7 +11,7 @@ import shlex
 import socket
 import subprocess
 import threading
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -61,6 +61,7 @@ class Host:
     sudo: Mapping[str, Any]
     rejections: list[str] = field(default_factory=list)
     advertised: str = ""  # the inventory's swarm_advertise_address
+    askpass: str = ""  # the program for questions of ssh, if the inventory has no password
 
     @property
     def ssh_password(self) -> str:
@@ -77,11 +78,13 @@ class Host:
 
     def environment(self) -> dict[str, str]:
         askpass = {
-            "SSH_ASKPASS": str(Path(__file__).with_name("askpass")),
+            "SSH_ASKPASS": str(Path(__file__).with_name("askpass"))
+            if self.ssh_password
+            else self.askpass,
             "SSH_ASKPASS_REQUIRE": "force",
             "MONSTERSTACK_SSH_PASSWORD": self.ssh_password,
         }
-        return {**os.environ, **(askpass if self.ssh_password else {})}
+        return {**os.environ, **(askpass if self.ssh_password or self.askpass else {})}
 
     def _sudo_command(self) -> list[str]:
         user = self.sudo.get("become_user") or "root"
@@ -129,21 +132,26 @@ def _options(**values: object) -> list[str]:
 
 
 class Session(NodeSession):
-    """One run of node_program.py. One thread receives, and any may send. Raises NodeError."""
+    """One run of node_program.py, or of another `program` that sends frames.
 
-    def __init__(self, host: Host) -> None:
+    One thread receives, and any may send. Raises NodeError.
+    """
+
+    def __init__(
+        self, host: Host, program: Callable[[], bytes] = Path(node_program.__file__).read_bytes
+    ) -> None:
         if host.rejections:  # more attempts could lock the account
             raise LoginError(host.rejections[0])
         self.host = host
         self._received, self._errors = bytearray(), b""
         self._sending, self._sent_password = threading.Lock(), False
         # The program arrives as input, which keeps it out of sudo's log.
-        source = Path(node_program.__file__).read_bytes()
         loader = (
             f"import sys; print(end='{READY}', flush=True); "
-            f"exec(sys.stdin.buffer.read({len(source)}))"
+            "exec(sys.stdin.buffer.read(int(sys.stdin.buffer.readline())))"
         )
         self._start([*shlex.split(host.python), "-ISc", loader])
+        source = program()  # during the login
         try:
             while READY.encode() not in self._received:
                 self._receive_more()
@@ -154,7 +162,7 @@ class Session(NodeSession):
             self.close()
             raise
         self._received.clear()  # a login script may have printed something
-        self._write(source)
+        self._write(b"%d\n%s" % (len(source), source))
 
     def _start(self, words: list[str]) -> None:
         self._wire, wire = socket.socketpair()
