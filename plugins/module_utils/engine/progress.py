@@ -4,7 +4,8 @@
 
 The action plugin (plugin_utils/output/progress.py) creates a named pipe on the host and waits on
 it. A thread of the module writes the messages there and removes the pipe, and the action creates
-the next one. Without such an action, messages are dropped. They must not contain secrets.
+the next one. A module may return its last messages in its result instead. Without such an action,
+messages are dropped. They must not contain secrets.
 """
 
 from __future__ import annotations
@@ -26,6 +27,8 @@ VARIABLE = "MONSTERSTACK_PROGRESS"  # in the module's environment: the pipe's pa
 NAMES_VARIABLE = "MONSTERSTACK_NODE_NAMES"
 EVENT, LOG, STATUS, END = "event", "log", "status", "end"
 DETAIL, LIVE = "detail", "live"  # a routine event; the name of a stack whose site is live
+PAUSE = "pause"  # the reader stays away for a while
+UNSENT = "unsent_progress"  # the key of a module's result
 # Each batch costs the host an SSH session, so a status alone is sent less often.
 EVENT_SECONDS, STATUS_SECONDS = 0.5, 4.0
 # A finished module waits FIRST_SECONDS for a reader if none has come yet, else LAST_SECONDS.
@@ -44,6 +47,18 @@ def status(text: str) -> None:
     """Set what the controller prints while no event comes."""
     if path := os.environ.get(VARIABLE):
         _sender(path).status = text
+
+
+def pause() -> None:
+    """Hold the next messages back for some seconds, so that short work costs no further batch."""
+    event("", PAUSE)
+
+
+def unsent() -> dict[str, list[tuple[str, str]]]:
+    """Return the unsent events for the module's result, so that its end waits for no reader."""
+    path = os.environ.get(VARIABLE)
+    events = _sender(path).take() if path else []
+    return {UNSENT: events} if events else {}
 
 
 def shown_name(hostname: str) -> str:
@@ -65,11 +80,17 @@ class Sender:
         with suppress(RuntimeError):  # no thread is left: the events are sent at the end
             self._thread.start()
 
-    def close(self) -> None:
-        """Send the remaining events, and tell the reader that no more follow."""
+    def take(self) -> list[tuple[str, str]]:
+        """Stop sending, and hand over the remaining events."""
         self._ended.set()
         if self._thread.is_alive():
             self._thread.join()
+        events, self.events = self.events, []
+        return [(kind, text[:MOST_CHARACTERS]) for kind, text in events]
+
+    def close(self) -> None:
+        """Send the remaining events, and tell the reader that no more follow."""
+        self.events = self.take()
         deadline = time.monotonic() + (LAST_SECONDS if self._sent_at else FIRST_SECONDS)
         self._send(last=True)
         while self.events and time.monotonic() < deadline:

@@ -9,11 +9,11 @@ from ...module_utils.model.addresses import reached_at, with_port
 from ...module_utils.stackfile.route_values import ANY
 
 
-def line(stack: str, task_vars: Mapping[str, Any]) -> str:
+def line(stack: str, task_vars: Mapping[str, Any], watches: bool = True) -> str:
     inputs = task_vars.get("preflight_inputs", {}).get("stacks", {}).get(stack, {})
     manager = task_vars["inventory_hostname"]
     address = reached_at(manager, task_vars["hostvars"][manager])
-    return f"{stack} is live{_place(inputs, address)}; watching for failures"
+    return f"{stack} is live{_place(inputs, address)}{'; watching for failures' if watches else ''}"
 
 
 def _place(inputs: Mapping[str, Any], address: str) -> str:

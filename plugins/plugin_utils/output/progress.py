@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ...module_utils.engine import progress as wire
@@ -28,6 +29,8 @@ from . import live_site, printing
 # A callback imports this file when the run begins, and the tasks' processes inherit the value.
 STARTED = time.monotonic()
 DELAY_SECONDS = 1.0  # a module that ends sooner costs no second command
+# Short work needs no progress. This is less than wire.LAST_SECONDS, and than a heartbeat's silence.
+PAUSE_SECONDS = 8.0
 STOP_SECONDS = 3.0
 # Runs without become. It ends by itself, so an interrupted run leaves nothing on the host.
 READ = "mkfifo -m 600 {0} && {{ timeout 10 cat {0}; code=$?; unlink {0}; exit $code; }}"
@@ -93,8 +96,12 @@ class Follower:
     """Receives a module's messages in a thread. `run` executes a shell command on the host."""
 
     def __init__(
-        self, run: Callable[[str], tuple[int, bytes]], receive: Callable[[str, str], None]
+        self,
+        run: Callable[[str], tuple[int, bytes]],
+        receive: Callable[[str, str], None],
+        is_paused: bool = False,
     ) -> None:
+        self._delay = PAUSE_SECONDS if is_paused else DELAY_SECONDS
         self.pipe = f"/tmp/monsterstack-progress-{secrets.token_hex(16)}"
         self._run, self._receive = run, receive
         self._stopped = threading.Event()
@@ -113,14 +120,16 @@ class Follower:
         self._abandoned = True
 
     def _read(self) -> None:
-        self._stopped.wait(DELAY_SECONDS)
-        while not self._stopped.is_set():
+        while not self._stopped.wait(self._delay):
+            self._delay = 0.0
             code, output = self._run(READ.format(self.pipe))
             for line in output.splitlines():
                 with suppress(ValueError, TypeError):  # a login script may print too
                     kind, text = json.loads(line)
                     if kind == wire.END or self._abandoned:
                         return
+                    if kind == wire.PAUSE:
+                        self._delay = PAUSE_SECONDS
                     self._receive(kind, text)
             if code not in (0, TIMED_OUT):
                 return
@@ -180,10 +189,12 @@ def following(
     task_vars: Mapping[str, Any] | None,
     prefix: str = "",
     mask: Callable[[str, bool], str] = lambda line, _truncated: line,
+    is_paused: bool = False,
 ) -> Iterator[None]:
     """Print the events of the one module that runs inside. Do not fork inside.
 
     `mask` removes secrets from a log line, and is told whether that line was truncated.
+    `is_paused` suits a module that sends only its status.
     """
     task, host = action._task, str((task_vars or {}).get("inventory_hostname"))
     if task.no_log or task.check_mode or task.async_val:
@@ -201,14 +212,25 @@ def following(
         if kind != wire.LIVE:
             show(action._display, host, kind, text, prefix, mask)
         elif printing.Output.brief:  # otherwise each service has a line of its own
-            event(action._display, live_site.line(text, task_vars or {}))
+            watches = boolean(task.args.get("watch", True), strict=False)
+            event(action._display, live_site.line(text, task_vars or {}, watches))
 
-    follower, environment = Follower(run, receive), task.environment
+    def execute_module(*args: Any, **options: Any) -> dict[str, Any]:
+        result: dict[str, Any] = type(action)._execute_module(action, *args, **options)
+        unsent.extend(result.pop(wire.UNSENT, ()))
+        return result
+
+    unsent: list[list[str]] = []
+    vars(action)["_execute_module"] = execute_module
+    follower, environment = Follower(run, receive, is_paused), task.environment
     added = {wire.VARIABLE: follower.pipe, **node_names(task_vars or {})}
     task.environment = [*(environment or []), added]
     try:
         yield
     finally:
         task.environment = environment
+        del vars(action)["_execute_module"]
         follower.stop()
+        for kind, text in unsent:
+            receive(kind, text)
         set_status(host, "")

@@ -47,6 +47,24 @@ def test_events_arrive_while_the_module_runs_and_none_is_lost_at_its_end():
     assert not os.path.exists(follower.pipe)
 
 
+def test_short_work_costs_one_command_and_returns_its_other_events(monkeypatch):
+    monkeypatch.setattr(progress, "PAUSE_SECONDS", 600)
+    commands, paused = [], threading.Event()
+    follower = progress.Follower(
+        lambda command: commands.append(command) or shell(command),
+        lambda kind, _text: kind == wire.STATUS and paused.set(),
+    )
+    monkeypatch.setenv(wire.VARIABLE, follower.pipe)
+    wire.event("building")
+    wire.pause()
+    assert paused.wait(60)
+    wire.event("built")
+    assert wire.unsent() == {wire.UNSENT: [(wire.EVENT, "built")]}
+    assert wire.unsent() == {}
+    follower.stop()
+    assert commands == [progress.READ.format(follower.pipe)]
+
+
 def test_a_module_without_events_leaves_no_pipe():
     codes, started = [], threading.Event()
 
