@@ -17,6 +17,11 @@
   module_defaults:
     # A dry run logs nobody in, and this manager may not have been logged in yet.
     monsterstack.swarm._image_info: {logins: "{{ __registries_tried }}"}
+    monsterstack.swarm._release_finish:
+      registry:
+        address: "{{ __run.registry if __run.managed_registry else '' }}"
+        keep_days: "{{ registry_keep_days | default(omit) }}"
+        remove: "{{ false if 'guest_project' in groups else registry_auto_prune | default(omit) }}"
     monsterstack.swarm._database_password: {may_change: "{{ change_password | default(false) | bool }}"}
   vars:
     registry_credentials_dir: "{{ credentials_folder }}"
@@ -87,7 +92,7 @@
         registry_standby_images: "{{ lookup('monsterstack.swarm._release_plays', 'standby_images')[inventory_hostname] }}"
       tags: [stack]
 
-# After a good release. It comes last, because the registry restarts after a removal.
+# After a good release, on the nodes other than the manager that recorded it. No task waits for the removal.
 - name: Remove images that no release names any more
   hosts: "{{ lookup('monsterstack.swarm._release_plays', 'clean_up_hosts') }}"
   become: true

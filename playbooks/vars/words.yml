@@ -105,7 +105,7 @@ command_groups:
     help: {examples: [help deploy, help volume restore]}
   Release:
     deploy:
-      examples: [deploy --dry-run, deploy, deploy --tag 2.0, deploy --pull --services db]
+      examples: [deploy --dry-run, deploy, deploy --no-watch, deploy --tag 2.0, deploy --pull --services db]
       details: Edited sources are built. Images such as postgres:17 change only with --pull. A failed release is
         rolled back. See also 'deploy --rehearse' and 'deploy --upgrade-database'.
     deploy --rehearse:
@@ -549,6 +549,11 @@ words:
     default: false
     help: updates one task first, and continues only if it responds correctly
     playbooks: [rollback.yml, rolling_update.yml]
+  watch:
+    kind: bool
+    default: true
+    help: keeps watching for failures once the site is live; without it, the run ends after its checks
+    playbooks: [restart.yml, rollback.yml, rolling_update.yml, scale.yml]
   canary_seconds:
     kind: number
     least: 5

@@ -6,10 +6,15 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ..module_utils.engine import lock
 from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.redaction import masked_lines
 from ..module_utils.records import job_runs
+from ..module_utils.records.stored import WATCHED
+from ..module_utils.registry.expiry import Expiry
+from ..module_utils.registry.retention import KEEP_DAYS
 from ..module_utils.release import reminders, unjudged
 from ..module_utils.release.comparison import Comparison
 from ..module_utils.release.config import RecordId, ReleaseRequest
@@ -127,6 +132,7 @@ class ActionModule(StackAction):
         is_final = following not in (FollowUp.KEEP_SPREAD, FollowUp.USUAL_PACE, FollowUp.RESUME)
         if is_final and after is not FollowUp.LEFTOVER_JOBS:
             call.record = self._record_options(outcome) if plan.deploys else None
+            call.unwatched = outcome.unwatched if plan.deploys else []
             # A pipeline counts without a deployment too: an older one would bring other files.
             call.pipeline = plan.finish.pipeline if is_good else 0
         # Until convergence the old release may come back and need its secrets and configs.
@@ -138,7 +144,7 @@ class ActionModule(StackAction):
 
         response: dict[str, Any] = {"changed": False}
         if call.has_work:
-            response = self.call(call=encode(call))
+            response = self.call(call=encode(call), **self._clean_up(outcome))
         if response.get("failed"):
             return printing.told(self, response, self.variables)
         if outcome.good and is_final and not plan.dry:
@@ -149,6 +155,15 @@ class ActionModule(StackAction):
         if response.get("retired"):
             response["newly_retired"] = newly_retired(response)
         return {**response, "next": following.value, **self._report(outcome)}
+
+    def _clean_up(self, outcome: ReleaseOutcome) -> dict[str, Any]:
+        """Return the option that lets the manager remove old images without a further call."""
+        registry = self._task.args.get("registry")
+        if not registry or outcome.failure:
+            return {}
+        is_removing = boolean(registry.get("remove", True))
+        days = int(registry.get("keep_days", KEEP_DAYS))
+        return {"registry": encode(Expiry(registry["address"], days, is_removing))}
 
     def _report(self, outcome: ReleaseOutcome) -> dict[str, Any]:
         """Announce a rollback, and return the outcome with the values that rollback.yml needs."""
@@ -178,6 +193,7 @@ class ActionModule(StackAction):
         return {
             **({"route_faults": faults} if faults else {}),
             **({unjudged.PAGES: pages} if pages else {}),
+            **({WATCHED: False} if outcome.unwatched else {}),
             **({"debug_page": True} if outcome.hides_debug_page else {}),
             **release_source.record_options(request.config, self._comparison, self.variables),
             **({"job_images": jobs} if jobs else {}),

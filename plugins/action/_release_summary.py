@@ -71,6 +71,9 @@ class ActionModule(ControllerAction):
         wanted = record.get("standby", args["standby"])
         if outcome and args["registry"] and not self._task.check_mode:
             result["standby_images"] = standby.missing(wanted, reachable, args["registry"])
+        if record.get("cleans_up"):  # the call that recorded the release has started that
+            manager = printing.machine(self, task_vars)
+            facts, reachable = ({**hosts, manager: {}} for hosts in (facts, reachable))
         if names := registry_hosts(record.get("newly_retired", ()), args["registry"], reachable):
             result["registry_hosts"] = names
         retired = record.get("retired") or ()

@@ -21,7 +21,6 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils.model.run import flag
 from ..plugin_utils.release.plays import ReleasePlays
 
 
@@ -37,7 +36,6 @@ class LookupModule(LookupBase):
             hostvars=given.get("hostvars", {}),
             usual_strategy=constants.DEFAULT_STRATEGY,
             only_lints=given.get("release_do") == "lint",
-            rolls_back=flag(given, "release_recorded"),
             waves=given.get("stack_recovery", {}).get("waves", ()),
             # Ansible selects a play's hosts in its own process, which has the user's terminal.
             in_terminal=os.isatty(0) and os.isatty(1) and "CI" not in os.environ,

@@ -38,8 +38,10 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine.client import ENGINE_OPTIONS
-from ..module_utils.registry.expiry import expire
+from ..module_utils.engine.client import ENGINE_OPTIONS, Engine
+from ..module_utils.model.codec import decode
+from ..module_utils.registry.expiry import ERRORS, Expiry
+from ..module_utils.registry.garbage import LocalRegistry
 from ..module_utils.registry.retention import KEEP_DAYS
 
 
@@ -54,7 +56,13 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    lines = expire(module)
+    expiry, dry, lines = decode(Expiry, module.params), module.check_mode, []
+    try:
+        registry = LocalRegistry.find(Engine(module.params["docker_host"], timeout=60))
+        if registry and expiry.mark(registry, dry):
+            lines = ["registry: would remove unused images"] if dry else expiry.remove_due(registry)
+    except ERRORS as problem:
+        module.warn(f"The registry was not pruned: {problem}")
     module.exit_json(changed=bool(lines), lines=lines)
 
 

@@ -10,8 +10,7 @@ short_description: "[PRIVATE] Remove what earlier releases left on a node and in
 description:
   - Starts a process that removes O(images) if this collection manages them, and does
     not wait for it. An image that stays goes after a later release.
-  - With O(address), it lets the registry's unused images expire. It waits for their rare removal,
-    because a following release would find the cluster locked and the registry stopped.
+  - With O(address), that process also lets the registry's unused images expire.
 extends_documentation_fragment:
   - monsterstack.swarm.private
   - monsterstack.swarm.engine
@@ -39,10 +38,11 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.engine import background
 from ..module_utils.engine.client import ENGINE_OPTIONS
-from ..module_utils.engine.daemon import detach
-from ..module_utils.images.removal import remove_managed
-from ..module_utils.registry.expiry import expire
+from ..module_utils.model.codec import decode
+from ..module_utils.registry import clean_up
+from ..module_utils.registry.expiry import Expiry
 from ..module_utils.registry.retention import KEEP_DAYS
 
 
@@ -57,17 +57,12 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    host, images = module.params["docker_host"], module.params["images"]
-
-    def remove() -> None:
-        remove_managed(host, images, dry=False)
-
-    # The engine keeps an image that a container uses, and Swarm pulls one that a task lacks. So a
-    # following release need not wait either.
-    if images and not module.check_mode:
-        detach(remove)
-    lines = expire(module) if module.params["address"] else []
-    module.exit_json(changed=bool(images or lines), lines=lines)
+    params = module.params
+    if not module.check_mode:
+        for failure in background.take_failures():
+            module.warn(failure)
+        clean_up.start(params["docker_host"], params["images"], decode(Expiry, params))
+    module.exit_json(changed=bool(params["images"]))
 
 
 if __name__ == "__main__":

@@ -24,6 +24,11 @@ options:
   results:
     description: The results of the tasks that have just run.
     type: dict
+  registry:
+    description:
+      - C(address), C(keep_days) and C(remove) as for C(_release_clean_up). With this option, the
+        call also starts that module's work on the manager.
+    type: dict
   call:
     description: Filled in by the action plugin.
     type: dict
@@ -44,12 +49,18 @@ next:
   type: str
 """
 
+from collections.abc import Iterator
+from typing import Any
+
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.backup.node_program import note_releases
+from ..module_utils.engine import background
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.model.codec import decode
-from ..module_utils.release.finishing import FinishCall, finish
+from ..module_utils.registry import clean_up
+from ..module_utils.registry.expiry import Expiry
+from ..module_utils.release.finishing import FinishCall, finish, watch
 
 AFTER = [
     "verify",
@@ -65,11 +76,32 @@ AFTER = [
 ]
 
 
+def start_later_work(module: AnsibleModule, call: FinishCall, result: dict[str, Any]) -> bool:
+    """Start what the run does not wait for, and return whether that removes old images."""
+    host, registry = module.params["docker_host"], module.params["registry"]
+
+    def watch_and_note() -> Iterator[str]:
+        yield watch(Engine(host), call, result["number"])
+        note_releases()
+
+    for failure in background.take_failures():
+        module.warn(failure)
+    if call.unwatched:
+        background.start("watch", watch_and_note)
+    elif "diff" in result:  # only a new record has one
+        note_releases()
+    if not (registry and result["retired"]):
+        return False
+    clean_up.start(host, result["retired"], decode(Expiry, registry))
+    return True
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "after": {"type": "str", "choices": AFTER, "default": "verify"},
             "results": {"type": "dict"},
+            "registry": {"type": "dict"},
             "call": {"type": "dict"},
             **ENGINE_OPTIONS,
         },
@@ -78,8 +110,8 @@ def main() -> None:
     call = decode(FinishCall, module.params.pop("call"))
     try:
         result = finish(Engine(module.params["docker_host"]), call, module.check_mode)
-        if "diff" in result and not module.check_mode:  # only a new record has one
-            note_releases()
+        if call.record and not module.check_mode:
+            result["cleans_up"] = start_later_work(module, call, result)
         module.exit_json(**result)
     except (EngineError, OSError) as error:
         module.fail_json(

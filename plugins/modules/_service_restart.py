@@ -29,6 +29,10 @@ options:
   timeout:
     description: Seconds to wait for each service. Without it as long as its own settings need.
     type: int
+  watch:
+    description: As for M(monsterstack.swarm.stack_verdict).
+    type: bool
+    default: true
   lock_owner:
     description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
     type: dict
@@ -38,6 +42,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.engine import progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.model import stopped
@@ -71,8 +76,8 @@ def run(module: AnsibleModule, engine: Engine) -> None:
                 places = drain.places_line(service, snapshot)
                 lines.append(f"{name}: would be restarted ({places or 'no task runs'})")
                 continue
-            timeout = module.params["timeout"]
-            lines.append(roll_over(engine, stack, service, name, timeout, renewal.keep))
+            timeout, watches = module.params["timeout"], module.params["watch"]
+            lines.append(roll_over(engine, stack, service, name, timeout, renewal.keep, watches))
             before = Layout.of(service, snapshot).spread
             if before.nodes > 1 and (
                 moved := Mover(engine, stack, name, renewal.keep).restore(before)
@@ -80,7 +85,7 @@ def run(module: AnsibleModule, engine: Engine) -> None:
                 lines.append(moved.line)
                 if moved.result.verdict != "converged":
                     raise ServiceError(f"{name}: {moved.result.message}")
-    module.exit_json(changed=bool(done), lines=lines, restarted=done)
+    module.exit_json(changed=bool(done), lines=lines, restarted=done, **progress.unsent())
 
 
 def main() -> None:
@@ -89,6 +94,7 @@ def main() -> None:
             "stack": {"type": "str", "required": True},
             "services": {"type": "list", "elements": "str"},
             "timeout": {"type": "int"},
+            "watch": {"type": "bool", "default": True},
             "lock_owner": {"type": "dict"},
             **ENGINE_OPTIONS,
         },

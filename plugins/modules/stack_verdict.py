@@ -51,6 +51,13 @@ options:
       - If the last one failed within that time and its successor is starting, that one is awaited.
     type: int
     default: 0
+  watch:
+    description:
+      - With V(false), a service has converged once all its tasks are new and have been healthy for
+        2 seconds, unless one has failed. Swarm may still roll it back afterwards.
+    type: bool
+    default: true
+    version_added: 2.1.0
   ill_before:
     description:
       - Short names of services that were ill before and are not touched. They are reported and
@@ -159,6 +166,12 @@ ill_before:
   returned: always
   type: list
   elements: str
+unwatched:
+  description: Short names of the services that have converged only because O(watch=false).
+  returned: if there are any
+  type: list
+  elements: str
+  version_added: 2.1.0
 ports:
   description:
     - The published TCP ports. One in mode C(host) has the host names of the nodes that run a task,
@@ -293,6 +306,7 @@ from ..module_utils.edge.browser import Browser
 from ..module_utils.edge.observer import Observer
 from ..module_utils.edge.page_client import PageClient
 from ..module_utils.edge.route_watch import Release, RouteWatch
+from ..module_utils.engine import progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.model.codec import decode, encode
@@ -311,6 +325,7 @@ def start_watch(module: AnsibleModule) -> Watch:
         wanted=params["services"],
         started=time.time(),
         patience=params["patience"],
+        watches=params["watch"],
     )
 
 
@@ -351,6 +366,7 @@ def main() -> None:
             "services": {"type": "list", "elements": "str"},
             "before": {"type": "dict", "default": {}},
             "patience": {"type": "int", "default": 0},
+            "watch": {"type": "bool", "default": True},
             "ill_before": {"type": "list", "elements": "str", "default": []},
             "logs": {"type": "bool", "default": False},
             "fail": {"type": "bool", "default": True},
@@ -386,6 +402,7 @@ def main() -> None:
     except (EngineError, LockLostError) as error:
         module.fail_json(msg=f"no verdict on the stack {watch.stack}: {error}")
     returned = report.to_json() | ({"routes": list(map(encode, routes.results))} if routes else {})
+    returned |= progress.unsent()
     if report.verdict != Verdict.CONVERGED and module.params["fail"] and not module.check_mode:
         state = f"{report.verdict.value.replace('_', ' ')} after {report.seconds:.0f} s"
         summaries = map(report.summary, report.unconverged)

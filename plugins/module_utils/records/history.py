@@ -22,7 +22,7 @@ from ..model.references import familiar, parse_reference
 from ..stackfile import compose, mounts
 from ..stackfile.schedule import is_cronjob
 from .source import Source
-from .stored import FORMAT, Record, current_record
+from .stored import FORMAT, WATCHED, Record, current_record, late_failure
 
 # Records that differ only in these keys describe the same release.
 INCIDENTAL = (
@@ -36,7 +36,7 @@ OF_FILES = (*OF_CHECKOUT, "job_images")
 ROUTE_FAULTS = "route_faults"
 SUMMARY = (
     *("number", "tag", "when", "who", "verdict", "images", "replicas"),
-    *("commit", "source", "variables", "restores"),  # a record may lack these
+    *("commit", "source", "variables", "restores", WATCHED),  # a record may lack these
     *("jobs", "backup"),  # see job_runs.py
 )
 
@@ -395,6 +395,8 @@ def placed(record: Record, records: Sequence[Record], restores: int = 0) -> Reco
 def known_as(record: Record, records: Sequence[Record]) -> Record | None:
     """Return an equivalent existing record, or None. The candidates are the last record and the
     current good one, which matches if a failed attempt in between left no trace."""
+    if late_failure(records):
+        return None  # only a newer record ends that failure
     keys = {*record, ROUTE_FAULTS}.difference(INCIDENTAL)
     for known in (records[0] if records else None, current_record(records)):
         if known and all(record.get(key) == known.get(key) for key in keys):

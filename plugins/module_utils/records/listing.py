@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from ..model.references import parse_reference
 from .history import short_image
 from .source import Source
-from .stored import Record, current_record
+from .stored import WATCHED, Record, current_record
 
 
 def lines(records: Sequence[Record]) -> list[str]:
@@ -18,8 +18,9 @@ def lines(records: Sequence[Record]) -> list[str]:
     listed: list[str] = []
     for record, before in zip(records, [*records[1:], {}]):
         mark = "*" if record is current else " "
+        verdict = record["verdict"] + ("" if record.get(WATCHED, True) else " (not watched)")
         listed.append(
-            f"{mark} {record['number']}: {record['tag']}, {record['verdict']}, {record['when']} by "
+            f"{mark} {record['number']}: {record['tag']}, {verdict}, {record['when']} by "
             f"{record['who'] or 'unknown'}: {'; '.join(_contents(record, before))}"
         )
     return listed

@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from .stored import late_failure
+
 PREVIOUS = "previous"
 
 
@@ -20,7 +22,9 @@ def target(stack: str, summary: Mapping[str, Any], release: Any) -> dict[str, An
     `summary` is history.summary's. Raises MissingReleaseError.
     """
     if release in (None, PREVIOUS):
-        found = summary.get("current" if is_beyond(summary) else "previous")
+        # Whoever was told that a release is live means to undo that one, even if Swarm has.
+        has_failed = late_failure(summary.get("releases") or ())
+        found = summary.get("current" if has_failed or is_beyond(summary) else "previous")
         text = (
             f"The stack {stack} has no earlier good release that differs in more than replica "
             "counts or secrets. Choose any release with -e release=N."

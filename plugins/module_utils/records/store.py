@@ -10,11 +10,20 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
+from ..engine import specs
 from ..engine.client import Engine, EngineError, stack_filter
 from ..stackfile import objects
 from . import history
 from .migration import read_migrated
-from .stored import RELEASE_LABEL, Record, current_record, read_records, retired
+from .stored import (
+    RELEASE_LABEL,
+    VERDICT_LABEL,
+    WATCHED,
+    Record,
+    current_record,
+    read_records,
+    retired,
+)
 
 
 def look_at_releases(
@@ -51,6 +60,15 @@ def store(engine: Engine, record: Record) -> None:
         raise EngineError(409, f"{text}the stack too, then run this again.") from error
 
 
+def overturn(engine: Engine, stack: str, number: int, verdict: str) -> None:
+    """Give a recorded release the verdict that it got later. Raises EngineError."""
+    specs.update(
+        engine,
+        f"/configs/{config_name(stack, number)}",
+        lambda spec: {**spec, "Labels": {**spec["Labels"], VERDICT_LABEL: verdict}},
+    )
+
+
 def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, Any]:
     """Record what runs, and forget the oldest releases. `params` and the result are those of
     stack_release with state=recorded."""
@@ -81,6 +99,7 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
         **of_files,
     )
     new |= {key: params[key] for key in ("jobs", "backup", "pages") if params.get(key)}
+    new |= {} if params.get(WATCHED, True) else {WATCHED: False}
     # A rollback keeps the vault's revision, so that an older clone stays rejected.
     if revision := params.get("revision", good.get("revision")):
         new["revision"] = revision

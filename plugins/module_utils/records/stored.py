@@ -19,6 +19,9 @@ FORMAT = 2
 RELEASE_LABEL = "monsterstack.swarm.release"
 # A config's data cannot change, so registry/refill.py amends it with labels.
 MOVED_LABEL, LOST_LABEL, LOST = f"{RELEASE_LABEL}.moved", f"{RELEASE_LABEL}.lost", "lost"
+# A release that has failed after its run had ended gets its verdict in this label.
+VERDICT_LABEL = f"{RELEASE_LABEL}.verdict"
+WATCHED = "watched"  # only a good release whose run skipped the watch has this key, as false
 # A record keeps this many retired images, for nodes that still have them.
 RETIRED_KEPT = 200
 
@@ -35,13 +38,23 @@ def read_records(configs: Iterable[Api]) -> list[Record]:
             for old, new in json.loads(labels.get(MOVED_LABEL, "[]")):
                 text = text.replace(old, new)
             lost = {LOST: labels[LOST_LABEL].split()} if LOST_LABEL in labels else {}
-            records.append(json.loads(text) | lost)
+            late = {"verdict": labels[VERDICT_LABEL]} if VERDICT_LABEL in labels else {}
+            records.append(json.loads(text) | lost | late)
     return sorted(records, key=lambda record: -record["number"])
 
 
 def current_record(records: Sequence[Record]) -> Record | None:
     """The newest release that converged."""
     return next((record for record in records if record["verdict"] == "converged"), None)
+
+
+def late_failure(records: Sequence[Record]) -> str:
+    """Return a sentence if a stack's newest release has failed after its run had ended, or ""."""
+    last = records[0] if records else {}
+    if last.get(WATCHED, True) or last["verdict"] == "converged":
+        return ""
+    what = "Swarm has rolled it back" if last["verdict"] == "rolled_back" else "its tasks failed"
+    return f"release {last['number']} ({last['tag']}) was not watched, and {what}"
 
 
 def retired(before: Record | None, forgotten: Iterable[Record], named: Iterable[str]) -> list[str]:

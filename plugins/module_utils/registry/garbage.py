@@ -57,31 +57,43 @@ class LocalRegistry:
         repositories, marks = registry_storage.read(self.storage), Marks.read(self.storage)
         return Retention(repositories, address, named, marks, time.time(), keep_days)
 
-    def remove(self, dropped: Sequence[registry_storage.Dropped], renewal: Renewal) -> int:
+    def remove(
+        self, dropped: Sequence[registry_storage.Dropped], renewal: Renewal, freezes: bool = False
+    ) -> int:
         """Remove manifests under the cluster's lock, and return the freed bytes.
 
         The registry restarts, because it caches which layers it has. Raises LockLostError too.
+        With `freezes`, its server is suspended until then, so a push without the lock cannot lose
+        layers. Only a process that no closed connection can end may ask for that.
         """
         with futures.ThreadPoolExecutor(1) as pool:
-            work = pool.submit(self._remove, dropped)
+            work = pool.submit(self._remove, dropped, freezes)
             while not futures.wait([work], timeout=1).done:
                 renewal.keep()
             return work.result()
 
-    def _remove(self, dropped: Sequence[registry_storage.Dropped]) -> int:
+    def _remove(self, dropped: Sequence[registry_storage.Dropped], freezes: bool) -> int:
         before = self._size()
         (self.storage / UNFINISHED).touch()
-        registry_storage.unlink(self.storage, dropped)
         try:
+            if freezes:
+                self._signal("SIGSTOP")
+            registry_storage.unlink(self.storage, dropped)
             self._collect_garbage()
             registry_storage.remove_remains(self.storage)
         finally:
+            if freezes:  # the server wakes up to end, and answers no waiting request
+                self._signal("SIGTERM")
+                self._signal("SIGCONT")
             # Swarm starts another task, and the service's spec stays as it is.
             self.engine.post(f"/containers/{self.container['Id']}/stop", None)
         (self.storage / UNFINISHED).unlink()
         if not wait_until(self._is_replaced, 120, 0.5):
             raise RegistryError("The registry has not restarted: see 'docker service ps registry'.")
         return before - self._size()
+
+    def _signal(self, name: str) -> None:
+        self.engine.post(f"/containers/{self.container['Id']}/kill", None, signal=name)
 
     def _is_replaced(self) -> bool:
         # The engine can list the stopped container as running for a moment.

@@ -16,9 +16,12 @@ from ..engine.transient import retried
 from ..images import standby
 from ..records import pipelines
 from ..records import store as records
+from ..rollout import late_verdict
+from ..rollout.convergence import Verdict
 from . import cleanup
 
 ENABLE = "traefik.enable"
+KINDS = ("secret", "config")
 
 
 @dataclass
@@ -33,6 +36,7 @@ class FinishCall:
     keep: list[str] | None = None  # the secrets that pruning keeps
     lock_owner: Any = None
     withheld: list[str] = field(default_factory=list)  # the services that lose their routes
+    unwatched: list[str] = field(default_factory=list)  # the manager watches these services
 
     @property
     def has_work(self) -> bool:
@@ -63,8 +67,7 @@ def finish(engine: Engine, call: FinishCall, dry: bool) -> dict[str, Any]:
     for name in call.leaving:
         done.append(retried(partial(specs.remove_service, engine, f"{stack}_{name}")))
     if call.keep is not None:
-        kinds = ("secret", "config")
-        done += retried(partial(cleanup.prune, engine, stack, kinds, call.keep, dry))
+        done += retried(partial(cleanup.prune, engine, stack, KINDS, call.keep, dry))
     if call.lock_owner is not None:
         with suppress(EngineError):  # the task that unlocks tries again
             lock.give_back(engine, stack, call.lock_owner)
@@ -73,3 +76,18 @@ def finish(engine: Engine, call: FinishCall, dry: bool) -> dict[str, Any]:
         with suppress(EngineError):  # the next site.yml finds the missing images
             result["standby"] = standby.read(engine, stack)
     return {**result, "changed": any(done)}
+
+
+def watch(engine: Engine, call: FinishCall, number: int) -> str:
+    """Watch a recorded release after its run, and return a line. Raises EngineError.
+
+    A bad one gets its verdict. After a good one, the secrets go that Swarm's rollback would need.
+    """
+    stack = call.stack
+    verdict = retried(partial(late_verdict.wait, engine, stack, call.unwatched))
+    if verdict not in (Verdict.CONVERGED, Verdict.PENDING):
+        retried(partial(records.overturn, engine, stack, number, verdict.value))
+    # A run that has the lock may need any secret, and prunes by itself.
+    elif verdict is Verdict.CONVERGED and not lock.in_the_way(lock.find_all(engine), stack, {}):
+        cleanup.prune(engine, stack, KINDS, call.keep or (), dry=False)
+    return f"release {number} of the stack {stack}: {verdict.value}"

@@ -92,6 +92,7 @@ class ReleaseOutcome:
     in_step: bool = False  # the release ended in a step before the deployment
     writes: Writes = Writes.UNKNOWN  # to the copy of a database that the release moves
     private: bool = False
+    unwatched: list[str] = field(default_factory=list)  # services of a good release
 
     @property
     def good(self) -> bool:
@@ -166,6 +167,7 @@ class ReleaseOutcome:
             routes=routes,
             remarks=remarks,
             private=plan.private,
+            unwatched=convergence.get("unwatched", []) if verdict is Verdict.CONVERGED else [],
             failure=[] if plan.dry else failure,
         )
 

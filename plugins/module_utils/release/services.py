@@ -12,7 +12,7 @@ from ..engine import progress
 from ..engine.client import Engine, EngineError, short_name, stack_filter
 from ..engine.specs import update
 from ..engine.waiting import attempts
-from ..records.stored import Record, current_record
+from ..records.stored import Record, current_record, late_failure
 from ..rollout import events, exits, time_limits, timing, verdict
 from ..rollout.snapshot import Snapshot
 from ..rollout.task_logs import read_crash_log
@@ -41,7 +41,7 @@ def standing(
     if not good or not good.get("compose") or not good.get("given_sha256"):
         return None
     existing, used = set(secrets), set(good["secrets"])
-    if not used <= existing or unjudged.failing_urls(good):
+    if not used <= existing or unjudged.failing_urls(good) or late_failure(records):
         return None
     entries = changes.entries_of(good["compose"], running, good)
     if any(entry["action"] != "unchanged" for entry in entries.values()):
@@ -112,6 +112,7 @@ def roll_over(
     name: str,
     timeout: float | None,
     keep: Callable[[], None],
+    watches: bool = True,
 ) -> str:
     """Replace the tasks of one service, wait for its verdict, and return a summary line.
 
@@ -121,9 +122,9 @@ def roll_over(
     if timeout is None:
         timeout = time_limits.restart_seconds([service], len(engine.get("/nodes")))
     roll(engine, service["ID"])
-    watch = verdict.Watch(stack=stack, wanted=[name], started=time.time())
+    watch = verdict.Watch(stack=stack, wanted=[name], started=time.time(), watches=watches)
     final: dict[str, verdict.Result] = {}
-    rollout = events.Rollout(stack)
+    rollout = events.Rollout(stack, watches)
     snapshot: Snapshot | None = None
 
     def complaint() -> str:

@@ -164,6 +164,8 @@ def release_summary(
         if restored := (files.get("recorded") or {}).get("number"):
             lines.append(f"  rolled back to number {restored}")
         lines += _numbers(result.get("record") or {}, running.get("current") or {})
+    if result.get("unwatched") and not dry:
+        lines.append("  not watched: if it fails in the next seconds, releases.yml shows that")
     has = "would have" if dry else "has"
     for name, entry in sorted((scale or {}).items()):
         lines.append(

@@ -149,6 +149,7 @@ def _lines(release: Mapping[str, Any], probes: Sequence[Mapping[str, Any]]) -> l
     lines += [f"{key}: {one['verdict']}, {one['message']}" for key, one in bad.items()]
     if good:
         lines.append(f"Release {release['number']} converged in {release['seconds']:.0f} s.")
+        lines += [] if release.get("watched", True) else ["The watch was skipped."]
     elif not bad:
         lines.append("The playbook's output has the reason.")
     return lines + [f"{one['failed']} of {one['requests']} requests lost." for one in probes]

@@ -57,6 +57,7 @@ class Release:
     private: bool = False
     source: dict[str, Any] | None = None
     restores: int | None = None
+    watched: bool = True
 
     @classmethod
     def of(cls, outcome: ReleaseOutcome, record: Api, last_good: Api) -> Release:
@@ -79,6 +80,7 @@ class Release:
             private=outcome.private,
             source=_source_of(record),
             restores=record.get("restores"),
+            watched=not outcome.unwatched,
         )
 
 

@@ -77,6 +77,7 @@ class Result:
     placeless: bool = False  # whether every missing task waits for a suitable node
     stranded: bool = False  # the release has not touched it, and it waits for a node that is down
     monitored_until: float = 0.0  # when the wait should end, if only time is missing
+    unwatched: bool = False  # it has converged only because the watch is skipped
 
     @property
     def converged(self) -> bool:
@@ -96,6 +97,7 @@ class Evidence:
     lacks_health_check: bool = False
     since: float = 0.0  # tasks that ended earlier do not explain why the service is not ready yet
     excuses_outage: bool = False  # replicas may be missing if they wait for a node that is down
+    awaits_monitor: bool = True  # an update counts only once Swarm calls it completed
 
 
 def evaluate(service: Api, snapshot: Snapshot, evidence: Evidence) -> Result:
@@ -120,6 +122,7 @@ class _Evaluation:
         self.tasks = snapshot.tasks_of(service)
         self.update = update_status(service)
         self.state = None if evidence.unchanged else self.update.get("State")
+        self.is_monitored = self.state == "updating" and evidence.awaits_monitor
         # An update that paused earlier leaves tasks of two specs, and both serve.
         self.counted = self.tasks if evidence.unchanged else current
         # A worker's completed run stands for its slot, also in the pause before the next one.
@@ -161,7 +164,7 @@ class _Evaluation:
         has_only_runs = self.runs and not any(has_failed(t, self.service) for t in self.current)
         if self.state == "paused" and not (has_only_runs and self.replicas.as_desired):
             return self._explained(Verdict.PAUSED, message or "the update is paused", final=True)
-        if self.replicas.as_desired and not self.to_replace and self.state != "updating":
+        if self.replicas.as_desired and not self.to_replace and not self.is_monitored:
             return self._at_full_strength()
         if note := self._outage_note():
             result = self._at_full_strength(note)
@@ -293,7 +296,7 @@ class _Evaluation:
     def _monitored_until(self) -> float:
         if not (self.good and self.replicas.as_desired):
             return 0.0
-        wait = monitor_seconds(self.service) if self.state == "updating" else self.evidence.settle
+        wait = monitor_seconds(self.service) if self.is_monitored else self.evidence.settle
         return max(map(changed_at, self.good)) + wait
 
     def _outdated_tasks(self) -> list[Api]:

@@ -37,6 +37,7 @@ class Rollout:
     """Compares each snapshot of a stack with the earlier ones."""
 
     stack: str
+    watches: bool = True
     _services: dict[str, _Printed] = field(default_factory=dict)
     _preparing: dict[str, float] = field(default_factory=dict)  # since when, by task
     _is_live: bool = False
@@ -73,7 +74,7 @@ class Rollout:
             if nodes := sorted(self._pulling_nodes(full, snapshot) - known.pulling):
                 known.pulling.update(nodes)
                 lines.append(Detail(f"{full}: pulling the image on {', '.join(nodes)}"))
-            lines += _new_events(full, known, result, full in jobs)
+            lines += _new_events(full, known, result, self.watches and full not in jobs)
         return lines
 
     def status(self, results: Mapping[str, Result]) -> str:
@@ -103,7 +104,7 @@ def _has_clients(spec: Api) -> bool:
     return has_route or any(port.get("PublishMode") != "host" for port in ports)
 
 
-def _new_events(name: str, known: _Printed, result: Result, job: bool) -> list[str]:
+def _new_events(name: str, known: _Printed, result: Result, is_watched: bool) -> list[str]:
     lines: list[str] = []
     error = result.last_error
     if error and error not in known.errors and len(known.errors) < MOST_ERRORS:
@@ -118,7 +119,7 @@ def _new_events(name: str, known: _Printed, result: Result, job: bool) -> list[s
         known.running, known.live = result.running, result.running >= result.desired
         count = f"{result.running}/{result.desired} replicas running"
         # Swarm gives a task traffic when it runs, and takes it from the task that it replaces.
-        if result.running == result.desired and not (result.final or job):
+        if result.running == result.desired and is_watched and not result.final:
             lines.append(Detail(f"{name}: live, {count}; watching for failures"))
         elif result.running <= result.desired and not result.final:
             lines.append(Detail(f"{name}: {count}"))

@@ -40,6 +40,9 @@ __all__ = ["Result", "Snapshot", "Verdict", "Watch", "describe"]
 
 # Tasks without a health check must have run for at least so many seconds.
 UNCHECKED_SETTLE = 10.0
+# Without a watch, new tasks run for so many seconds: Docker gives the nodes that long to learn that
+# an old task is stopping. The checks that follow must reach only new tasks.
+HANDOVER_SECONDS = 2.0
 # An unchanged service waits so many seconds for a node. A node that returns gets tasks at once.
 PLACE_SECONDS = 30.0
 # A service is unhealthy after so many failures of one slot in so many seconds, even if it runs now.
@@ -66,7 +69,8 @@ class Watch:
     `before` has each service's version index before the deployment, by short name. `started` is
     the manager's time at the first snapshot. New tasks that Swarm does not monitor must run for
     `settle` seconds. A service fails after `max_failures` in one slot, but not within `patience`
-    seconds of the start, because a task may fail until another service is up.
+    seconds of the start, because a task may fail until another service is up. Without
+    `watches`, a service has converged once all its tasks are new and healthy, unless one failed.
     """
 
     stack: str
@@ -76,6 +80,7 @@ class Watch:
     settle: float = 3.0
     max_failures: int = 5
     patience: float = 0.0
+    watches: bool = True
     _histories: dict[str, _History] = field(default_factory=dict)
     _seen_updating: set[str] = field(default_factory=set)
 
@@ -157,6 +162,11 @@ class Watch:
             excuses_outage=True,
         )
         result = evaluate(service, snapshot, evidence)
+        if not (self.watches or result.final or evidence.unchanged or evidence.had_failures):
+            hasty = replace(evidence, settle=HANDOVER_SECONDS, awaits_monitor=False)
+            result = evaluate(service, snapshot, hasty)
+            if result.converged:
+                return replace(result, message=f"{result.message}; not watched", unwatched=True)
         if result.placeless and evidence.unchanged and self._touched(snapshot):
             awaited = awaited_nodes(service, result.desired - result.running, snapshot)
             result = replace(result, stranded=bool(awaited))

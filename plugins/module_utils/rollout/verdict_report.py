@@ -74,8 +74,10 @@ class StackReport:
         report: list[str] = []
         for name, service in self.services.items():
             report += [self.summary(name), *(log_prefix(name) + line for line in service.log.lines)]
+        unwatched = [name for name, service in self.services.items() if service.result.unwatched]
         return {
             "changed": False,
+            **({"unwatched": unwatched} if unwatched else {}),
             "ended": [
                 {"service": name, "container": result.ended[0], "node": result.ended[1]}
                 for name, result in self.unconverged.items()

@@ -71,7 +71,7 @@ class Wait:
         watch, routes = self.watch, self.routes
         deadline = self.timeout + time.monotonic()
         recovery_deadline = 0.0
-        rollout = events.Rollout(watch.stack)
+        rollout = events.Rollout(watch.stack, watch.watches)
         while True:
             self.keep()
             results = {}

@@ -10,11 +10,13 @@ from __future__ import annotations
 import math
 from collections.abc import Collection, Mapping, Sequence
 
+from ..engine import background
 from ..model import stopped
 from ..model.api import Api
 from ..model.node_names import node_name
 from ..model.nodes import MAINTENANCE
 from ..model.run_labels import labels_of
+from ..records.stored import VERDICT_LABEL, late_failure, read_records
 from ..rollout import exits
 from ..rollout.route_result import BROKEN, NOT_REACHED, RouteResult, State
 from ..rollout.snapshot import changed_at, is_job, mode_of, newest_by_slot, state_of
@@ -152,6 +154,30 @@ def of_services(
         else:
             problems[f"service/{name}"] = Problem(f"{name} is down", DOCTOR, DOWN_SECONDS)
     return Observation(problems, frozenset(unknown))
+
+
+def of_releases(configs: Sequence[Api]) -> Observation:
+    """Find the stacks whose newest release has failed after its run had ended."""
+    problems = {}
+    for stack in {
+        labels_of(c)[exits.STACK_LABEL] for c in configs if VERDICT_LABEL in labels_of(c)
+    }:
+        own = (config for config in configs if labels_of(config).get(exits.STACK_LABEL) == stack)
+        if failure := late_failure(read_records(own)):
+            text = f"To return to the last good release, run: monsterstack rollback --stack {stack}"
+            problems[f"release/{stack}"] = Problem(f"{stack}: {failure}", text)
+    return Observation(problems)
+
+
+def of_background(node: str, failed: Sequence[str]) -> Observation:
+    """Report the `failed` subjects of a node's work after a release."""
+    text = f"For the cause, run there: {background.JOURNAL}"
+    return Observation(
+        {
+            f"background/{node}/{one}": Problem(f"{node}: the {one} after a release failed", text)
+            for one in failed
+        }
+    )
 
 
 def of_routes(results: Sequence[RouteResult]) -> Observation:

@@ -24,7 +24,7 @@ from ..diagnostics import disks, expiry
 from ..edge import served_certificates
 from ..edge.route_requests import Client
 from ..edge.route_site import Site
-from ..engine import commands, lock, private_files
+from ..engine import background, commands, lock, private_files
 from ..engine.client import REHEARSAL_LABEL, Engine
 from ..engine.specs import update
 from ..hosts.system import read
@@ -103,6 +103,7 @@ class Watch:
         seen |= self._check(
             "its certificate", ["node-certificate/"], lambda: self._own_certificate(name, info)
         )
+        seen |= self._check("work after releases", ["background/"], lambda: self._background(name))
         seen |= problems.of_leader(name, info.get("Swarm"), leader)
         stored = EMPTY
         with self._step("Reading the node's incidents"), suppress(FileNotFoundError):
@@ -114,6 +115,9 @@ class Watch:
         return problems.of_backups(
             node, {job: node_program.status(job) for job in names}, self._now
         )
+
+    def _background(self, node: str) -> Observation:
+        return problems.of_background(node, background.failed_subjects())
 
     def _postgres(self, node: str) -> Observation:
         is_due = self._now // 60 % POSTGRES_MINUTES == 0
@@ -149,6 +153,7 @@ class Watch:
         seen = self._check("nodes", ["node/"], lambda: problems.of_nodes(nodes))
         seen |= self._check("routes", ["route/"], self._routes)
         seen |= self._check("services", ["service/"], lambda: self._services(nodes))
+        seen |= self._check("releases", ["release/"], lambda: problems.of_releases(configs))
         seen |= self._check("scheduled jobs", ["job/"], lambda: self._jobs(configs))
         seen |= self._check("the swarm's CA", ["swarm-ca"], lambda: self._swarm_ca(swarm))
         # These stay out of PostgreSQL's minute.

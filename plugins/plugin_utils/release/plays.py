@@ -39,7 +39,6 @@ class ReleasePlays:
     hostvars: Mapping[str, Api]
     usual_strategy: str = "linear"
     only_lints: bool = False
-    rolls_back: bool = False
     waves: Sequence[Sequence[str]] = ()  # the stacks of a recovery, in the order of their releases
     in_terminal: bool = False
 
@@ -89,8 +88,7 @@ class ReleasePlays:
     def clean_ups(self) -> dict[str, CleanUp]:
         """The work of each node that has some."""
         old = self._images_by_node("old_images")
-        # A rollback is often followed by a fix, which must not find the registry's lock.
-        summaries = [] if self.rolls_back else self._registered("release_summary")
+        summaries = self._registered("release_summary")
         holders = [name for one in summaries for name in one.get("registry_hosts", ())]
         return {
             name: CleanUp(images=old.get(name, []), has_registry=name in holders)

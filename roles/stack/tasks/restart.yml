@@ -5,3 +5,4 @@
     stack: "{{ stack_name }}"
     services: "{{ stack_services or omit }}"
     timeout: "{{ stack_timeout | int or omit }}"
+    watch: "{{ stack_watch }}"

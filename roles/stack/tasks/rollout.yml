@@ -60,6 +60,7 @@
         services: "{{ stack_plan.work.verify.services }}"
         timeout: "{{ 0 if __stack_aborted else stack_plan.work.verify.timeout }}"
         patience: "{{ stack_patience }}"
+        watch: "{{ stack_plan.work.verify.watches }}"
         ill_before: "{{ stack_plan.ill | list }}"
         before: "{{ stack_plan.request.state.versions }}"
         settled: "{{ stack_plan.settled or {} }}"

@@ -1,7 +1,5 @@
 """The hosts and the work of the plays in playbooks/release.yml."""
 
-from dataclasses import replace
-
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.plays import (
@@ -63,7 +61,7 @@ def test_a_node_pulls_the_standby_images_of_all_stacks_once():
     assert plays.standby_hosts == ["w1", "m1"]
 
 
-def test_a_node_cleans_up_once_for_all_stacks_and_a_rollback_leaves_the_registry():
+def test_a_node_cleans_up_once_for_all_stacks():
     shop = {"old_images": {"w1": ["a"]}, "registry_hosts": ["m1"]}
     plays = with_summaries(shop, {**shop, "old_images": {"w1": ["b"]}})
     assert plays.clean_ups == {
@@ -71,7 +69,6 @@ def test_a_node_cleans_up_once_for_all_stacks_and_a_rollback_leaves_the_registry
         "m1": {"images": [], "has_registry": True},
     }
     assert plays.clean_up_hosts == ["w1", "m1"]
-    assert replace(plays, rolls_back=True).clean_up_hosts == ["w1"]
 
 
 @pytest.mark.parametrize("play", LATER_PLAYS)
