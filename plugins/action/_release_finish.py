@@ -144,7 +144,8 @@ class ActionModule(StackAction):
 
         response: dict[str, Any] = {"changed": False}
         if call.has_work:
-            response = self.call(call=encode(call), **self._clean_up(outcome))
+            module = "monsterstack.swarm._release_unwatched" if call.unwatched else None
+            response = self.call(module, call=encode(call), **self._clean_up(outcome))
         if response.get("failed"):
             return printing.told(self, response, self.variables)
         if outcome.good and is_final and not plan.dry:

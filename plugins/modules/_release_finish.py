@@ -49,18 +49,9 @@ next:
   type: str
 """
 
-from collections.abc import Iterator
-from typing import Any
-
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.backup.node_program import note_releases
-from ..module_utils.engine import background
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.model.codec import decode
-from ..module_utils.registry import clean_up
-from ..module_utils.registry.expiry import Expiry
-from ..module_utils.release.finishing import FinishCall, finish, watch
+from ..module_utils.watch import after_release
 
 AFTER = [
     "verify",
@@ -76,48 +67,16 @@ AFTER = [
 ]
 
 
-def start_later_work(module: AnsibleModule, call: FinishCall, result: dict[str, Any]) -> bool:
-    """Start what the run does not wait for, and return whether that removes old images."""
-    host, registry = module.params["docker_host"], module.params["registry"]
-
-    def watch_and_note() -> Iterator[str]:
-        yield watch(Engine(host), call, result["number"])
-        note_releases()
-
-    for failure in background.take_failures():
-        module.warn(failure)
-    if call.unwatched:
-        background.start("watch", watch_and_note)
-    elif "diff" in result:  # only a new record has one
-        note_releases()
-    if not (registry and result["retired"]):
-        return False
-    clean_up.start(host, result["retired"], decode(Expiry, registry))
-    return True
-
-
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "after": {"type": "str", "choices": AFTER, "default": "verify"},
             "results": {"type": "dict"},
-            "registry": {"type": "dict"},
-            "call": {"type": "dict"},
-            **ENGINE_OPTIONS,
+            **after_release.OPTIONS,
         },
         supports_check_mode=True,
     )
-    call = decode(FinishCall, module.params.pop("call"))
-    try:
-        result = finish(Engine(module.params["docker_host"]), call, module.check_mode)
-        if call.record and not module.check_mode:
-            result["cleans_up"] = start_later_work(module, call, result)
-        module.exit_json(**result)
-    except (EngineError, OSError) as error:
-        module.fail_json(
-            msg=f"the release of the stack {call.stack} was not recorded or cleaned up: "
-            f"{error}. Run this again."
-        )
+    after_release.run(module)
 
 
 if __name__ == "__main__":

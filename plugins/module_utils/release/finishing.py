@@ -16,8 +16,6 @@ from ..engine.transient import retried
 from ..images import standby
 from ..records import pipelines
 from ..records import store as records
-from ..rollout import late_verdict
-from ..rollout.convergence import Verdict
 from . import cleanup
 
 ENABLE = "traefik.enable"
@@ -76,18 +74,3 @@ def finish(engine: Engine, call: FinishCall, dry: bool) -> dict[str, Any]:
         with suppress(EngineError):  # the next site.yml finds the missing images
             result["standby"] = standby.read(engine, stack)
     return {**result, "changed": any(done)}
-
-
-def watch(engine: Engine, call: FinishCall, number: int) -> str:
-    """Watch a recorded release after its run, and return a line. Raises EngineError.
-
-    A bad one gets its verdict. After a good one, the secrets go that Swarm's rollback would need.
-    """
-    stack = call.stack
-    verdict = retried(partial(late_verdict.wait, engine, stack, call.unwatched))
-    if verdict not in (Verdict.CONVERGED, Verdict.PENDING):
-        retried(partial(records.overturn, engine, stack, number, verdict.value))
-    # A run that has the lock may need any secret, and prunes by itself.
-    elif verdict is Verdict.CONVERGED and not lock.in_the_way(lock.find_all(engine), stack, {}):
-        cleanup.prune(engine, stack, KINDS, call.keep or (), dry=False)
-    return f"release {number} of the stack {stack}: {verdict.value}"

@@ -1,3 +1,3 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Notify of the problems of a node and of the cluster, from the nodes' timer."""
+"""What the nodes do without a controller: notify of problems, and complete a release."""
