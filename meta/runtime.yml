@@ -42,6 +42,7 @@ action_groups:
     - _release_finish
     - _release_plan
     - _release_step
+    - _release_unwatched
     - _replacement_state
     - _scheduled_jobs
     - _service_logins

@@ -43,3 +43,4 @@
       vars:
         stack_name: "{{ __stack }}"
         stack_services: "{{ [service] if service is defined else [] }}"
+        stack_watch: "{{ watch | default(true) }}"

@@ -23,6 +23,8 @@ def release(stack: Stack, tag: int) -> None:
     )
     stack.write({"web": web}, {})
     stack.succeed("rolling_update.yml", tag=str(tag), **LIMITS)
+    for node in cluster().nodes:  # they remove old images after the release
+        node.run("flock /run/monsterstack-background true")
 
 
 def objects() -> dict[str, int]:

@@ -210,6 +210,7 @@ class ActionModule(StackAction):
             secrets = texts_of(self._inputs.secrets) if request.secret_names else {}
             if due := database_passwords.due(manager, request, planned.comparison.compose, secrets):
                 at_risk["passwords"] = list(map(encode, due))
+                plan = replace(plan, verify=replace(plan.verify, watches=True))
         if at_risk.get(TO_SAVE) or "passwords" in at_risk or request.config.name in self._restored:
             plan = replace(plan, prepare=replace(plan.prepare, prepares=True))
         if OBJECTS in plan.deploy.parts:
@@ -307,7 +308,7 @@ class ActionModule(StackAction):
         }
         if steps:
             return early_steps.run(self, steps, **call)
-        with progress.following(self, self.variables) if pending else nullcontext():
+        with progress.following(self, self.variables, is_paused=True) if pending else nullcontext():
             return self.call("monsterstack.swarm._release_act", call=call)
 
     def _stage_call(

@@ -66,7 +66,7 @@ class ActionModule(OwnedAction):
     def _take(
         self, args: dict[str, Any], name: str, task_vars: dict[str, Any] | None
     ) -> dict[str, Any]:
-        began, deadline = time.monotonic(), time.monotonic() + float(args.get("wait") or 0)
+        began, wait = time.monotonic(), int(args.get("wait") or 0)
         announced = False
         while True:
             result = self._try(args, task_vars)
@@ -76,12 +76,14 @@ class ActionModule(OwnedAction):
             if not result["others"]:
                 break
             what = "cluster" if name == lock.CLUSTER else f"stack {args['stack']}"
-            if time.monotonic() >= deadline:
+            if all(held["holder"].get("playbook") == lock.CLEAN_UP for held in result["others"]):
+                wait = max(wait, lock.CLEAN_UP_SECONDS)
+            if time.monotonic() >= (deadline := began + wait):
                 text = lock.refusal(what, result["others"], waited)
                 return printing.refuse(self, text)
             if not announced:
                 held = "; ".join(map(lock.held_by, result["others"]))
-                self._display.display(f"waiting up to {args['wait']} s: {held}")
+                self._display.display(f"waiting up to {wait} s: {held}")
             announced = True
             time.sleep(min(random.uniform(*PAUSE), max(0.0, deadline - time.monotonic())))
         if result["held"]:

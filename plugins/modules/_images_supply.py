@@ -52,6 +52,7 @@ sent:
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.engine import progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, EngineError
 from ..module_utils.images import order_options
 
@@ -71,7 +72,8 @@ def main() -> None:
         outcome = order_options.carry_out(module)
     except (EngineError, OSError, ValueError) as error:
         module.fail_json(msg=str(error))
-    module.exit_json(changed=outcome.pushed, outcome=order_options.sealed(module, outcome))
+    sealed = order_options.sealed(module, outcome)
+    module.exit_json(changed=outcome.pushed, outcome=sealed, **progress.unsent())
 
 
 if __name__ == "__main__":

@@ -40,7 +40,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.comparison.observing import observe
-from ..module_utils.engine import lock
+from ..module_utils.engine import lock, progress
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.images import order_options
 from ..module_utils.model.codec import encode
@@ -87,7 +87,7 @@ def main() -> None:
     # No result may repeat the stack file in `call`.
     call = module.params.pop("call")
     try:
-        module.exit_json(**run(module, call))
+        module.exit_json(**run(module, call), **progress.unsent())
     except (EngineError, ComposeError, OSError, ValueError) as error:
         module.fail_json(msg=f"the stack {call['stack']}: {error}")
 

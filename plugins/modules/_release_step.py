@@ -28,6 +28,7 @@ from functools import partial
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.engine import progress
 from ..module_utils.engine.client import ENGINE_OPTIONS
 from ..module_utils.model.codec import decode
 from ..module_utils.release import act
@@ -42,7 +43,8 @@ def main() -> None:
     calls = [decode(StepCall, step) for step in call["steps"]]
     docker = module.get_bin_path("docker", required=True)
     steps = partial(run_steps, calls, module.params["docker_host"], docker, call["owner"])
-    module.exit_json(**(act.run(module, call, steps) if "stage" in call else {"steps": steps()}))
+    result = act.run(module, call, steps) if "stage" in call else {"steps": steps()}
+    module.exit_json(**result, **progress.unsent())
 
 
 if __name__ == "__main__":

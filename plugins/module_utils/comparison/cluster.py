@@ -33,7 +33,7 @@ from ..postgres import backups as postgres_backups
 from ..records import history, opening_secrets
 from ..records.migration import read_migrated
 from ..records.store import look_at_releases
-from ..records.stored import Record, current_record
+from ..records.stored import Record, current_record, late_failure
 from ..release import (
     changes,
     deployable,
@@ -508,6 +508,7 @@ def _compare_document(
     needed = needed or (runs_jobs and (jobs.DONE in document or options.repeats_jobs))
     good = current_record(view.records)
     lines = [f"{url} gave 5xx, and is requested again" for url in unjudged.failing_urls(good)]
+    lines += filter(None, [late_failure(view.records)])
     needed = needed or bool(lines)
     lines += jobs.order_lines(document, steps, entries) + jobs.lines(steps)
     waiting = _waiting(view, entries)

@@ -340,7 +340,8 @@ def _events(status: Mapping[str, Any], names: Mapping[str, str], now: float) -> 
                     "title": f"{stack} {record['tag']}",
                     "verdict": record["verdict"].replace("_", " ") + mark,
                     "text": f"release {record['number']}"
-                    + (f" by {record['who']}" if record["who"] else ""),
+                    + (f" by {record['who']}" if record["who"] else "")
+                    + ("" if record.get("watched", True) else ", not watched"),
                 }
             )
     for task in status["tasks"]:

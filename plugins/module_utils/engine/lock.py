@@ -35,6 +35,8 @@ RENEWED = "monsterstack.swarm.renewed"
 STACK = "com.docker.stack.namespace"
 # This name cannot collide with a stack's lock, whose name ends with _lock.
 CLUSTER = "monsterstack.swarm.lock"
+# This `playbook` of an owner is no run, but a node's work after one. Every run waits for its lock.
+CLEAN_UP, CLEAN_UP_SECONDS = "the registry's clean-up", 900
 
 # Renewals are frequent enough to survive a leader change or a slow connection.
 LEASE_SECONDS = 120

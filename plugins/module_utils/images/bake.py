@@ -176,6 +176,7 @@ def _bake(
     targets = targets_of(builds, order.attachments)
     names = image_names(targets)
     progress.event(f"building {', '.join(names.values())}")
+    progress.pause()
 
     def run(chosen: Mapping[str, Api], *options: str) -> tuple[int, str]:
         document = {"group": {"default": {"targets": [*chosen]}}, "target": chosen}

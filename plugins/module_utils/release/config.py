@@ -72,6 +72,7 @@ class StackConfig:
     recreate: list[str] = field(default_factory=list)
     registries: list[str] = field(default_factory=list)
     serial: int = 0
+    watch: bool = True
     is_update: bool = False  # a deploy of the whole stack without a tag
     repeats_jobs: bool = False  # the data is new, so the jobs run even for a known release
     skips_jobs: bool = False  # recovered data has had them, and perhaps those of a later release

@@ -115,6 +115,7 @@ class Verify:
     requests_routes: bool = False
     changed: list[str] = field(default_factory=list)  # the services, if routes are requested
     laptop_ports: dict[str, str] = field(default_factory=dict)  # to search a new site's scripts
+    watches: bool = True
 
 
 @dataclass(frozen=True)
@@ -305,6 +306,8 @@ class _Phases:
         requests = _releases(request) and _has_routes(comparison)
         changed = [*comparison.with_action("new"), *comparison.with_action("changed")]
         smoke = _smoke(request, comparison)
+        # What follows these is safe only once Swarm can no longer roll back.
+        needs_verdict = self.paced or self.move or self.holds or comparison.with_action("removed")
         return Verify(
             canary_timeout=request.canary_seconds + comparison.first_seconds if has_canary else 0,
             services=existing if request.dry else comparison.services,
@@ -314,6 +317,7 @@ class _Phases:
             requests_routes=requests,
             changed=changed if requests else [],
             laptop_ports=laptop_ports(comparison.compose) if requests else {},
+            watches=request.config.watch or bool(needs_verdict),
         )
 
     def finish(self) -> Finish:

@@ -408,6 +408,7 @@ class Context:
             recreate=names_in(values.get("recreate", "")),
             registries=self.registries,
             serial=whole(values.get("serial", 0)),
+            watch=flag(values, "watch", default=True),
             dumped=dump_waits.dumped_services({n: self.hosts.facts(n) for n in self.run.nodes}),
             kept=decode(KeptData, kept) if (kept := values.get("stack_kept")) else None,
             repeats_jobs=flag(values, "stack_repeats_jobs"),

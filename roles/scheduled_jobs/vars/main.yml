@@ -9,8 +9,10 @@ __scheduled_jobs_sources:
   - edge/route_requests.py
   - edge/route_site.py
   - edge/served_certificates.py
+  - engine/background.py
   - engine/client.py
   - engine/commands.py
+  - engine/daemon.py
   - engine/frames.py
   - engine/image_store.py
   - engine/inside.py

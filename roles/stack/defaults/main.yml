@@ -60,6 +60,9 @@ stack_timeout: 0
 # first release may have to wait for its own database. A route may be unreachable for as long.
 stack_patience: 90
 
+# With false, a release or restart ends when the new tasks are healthy, without watching them for failures.
+stack_watch: true
+
 # The smoke test that must pass before the release is recorded: {addresses, port, checks}, as
 # `monsterstack.swarm._http_smoke` takes them. It runs from the controller, or from this manager with
 # {asked_from: host}. `inside` are the addresses by which this manager reaches the nodes, for a

@@ -102,6 +102,10 @@ argument_specs:
         type: int
         default: 90
         description: Seconds for which a service's tasks may keep crashing before its verdict is failed.
+      stack_watch:
+        type: bool
+        default: true
+        description: With V(false), a release or restart ends when the new tasks are healthy, without watching them for failures.
       stack_smoke:
         type: dict
         default: {}

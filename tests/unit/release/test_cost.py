@@ -64,17 +64,17 @@ engine = test_modules.engine
 DOCKER = shutil.which("docker")
 # Before raising a limit, move the decision into the module's action plugin.
 KILOBYTES = {
-    "_host_info": 240,  # 75 are the scan of containers, which must run on the node
+    "_host_info": 241,  # 75 are the scan of containers, which must run on the node
     "_stack_lock": 50,
     "_image_info": 41,
     # These two and stack_verdict request the routes, which only a manager reaches.
     "_release_plan": 199,
-    "_release_begin": 377,  # it also locks and builds
-    "_release_act": 115,
+    "_release_begin": 378,  # it also locks and builds
+    "_release_act": 116,
     "stack_verdict": 335,  # 60 read pages and variables, whose text must not leave the manager
-    "_release_finish": 203,  # it migrates old records, adds one, and tells the backup program
-    "_registry_expire": 71,
-    "_stack_absent": 111,
+    "_release_finish": 263,  # it migrates and adds records; 60 spare the clean-up its own call
+    "_registry_expire": 74,
+    "_stack_absent": 112,
 }
 
 

@@ -38,7 +38,8 @@ def records_of(configs: Iterable[Json]) -> dict[str, list[Json]]:
         text = base64.b64decode(config["Spec"]["Data"]).decode()
         for old, new in json.loads(config["Spec"]["Labels"].get(f"{LABEL}.moved", "[]")):
             text = text.replace(old, new)
-        records.append(json.loads(text))
+        late = config["Spec"]["Labels"].get(f"{LABEL}.verdict")
+        records.append(json.loads(text) | ({"verdict": late} if late else {}))
     by_stack: dict[str, list[Json]] = {}
     for record in sorted(records, key=lambda record: record["number"]):
         by_stack.setdefault(record["stack"], []).append(record)
