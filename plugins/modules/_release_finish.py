@@ -24,6 +24,11 @@ options:
   results:
     description: The results of the tasks that have just run.
     type: dict
+  registry:
+    description:
+      - C(address), C(keep_days) and C(remove) as for C(_release_clean_up). With this option, the
+        call also starts that module's work on the manager.
+    type: dict
   call:
     description: Filled in by the action plugin.
     type: dict
@@ -46,10 +51,7 @@ next:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.backup.node_program import note_releases
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.model.codec import decode
-from ..module_utils.release.finishing import FinishCall, finish
+from ..module_utils.watch import after_release
 
 AFTER = [
     "verify",
@@ -70,22 +72,11 @@ def main() -> None:
         argument_spec={
             "after": {"type": "str", "choices": AFTER, "default": "verify"},
             "results": {"type": "dict"},
-            "call": {"type": "dict"},
-            **ENGINE_OPTIONS,
+            **after_release.OPTIONS,
         },
         supports_check_mode=True,
     )
-    call = decode(FinishCall, module.params.pop("call"))
-    try:
-        result = finish(Engine(module.params["docker_host"]), call, module.check_mode)
-        if "diff" in result and not module.check_mode:  # only a new record has one
-            note_releases()
-        module.exit_json(**result)
-    except (EngineError, OSError) as error:
-        module.fail_json(
-            msg=f"the release of the stack {call.stack} was not recorded or cleaned up: "
-            f"{error}. Run this again."
-        )
+    after_release.run(module)
 
 
 if __name__ == "__main__":

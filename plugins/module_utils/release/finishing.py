@@ -19,6 +19,7 @@ from ..records import store as records
 from . import cleanup
 
 ENABLE = "traefik.enable"
+KINDS = ("secret", "config")
 
 
 @dataclass
@@ -33,6 +34,7 @@ class FinishCall:
     keep: list[str] | None = None  # the secrets that pruning keeps
     lock_owner: Any = None
     withheld: list[str] = field(default_factory=list)  # the services that lose their routes
+    unwatched: list[str] = field(default_factory=list)  # the manager watches these services
 
     @property
     def has_work(self) -> bool:
@@ -63,8 +65,7 @@ def finish(engine: Engine, call: FinishCall, dry: bool) -> dict[str, Any]:
     for name in call.leaving:
         done.append(retried(partial(specs.remove_service, engine, f"{stack}_{name}")))
     if call.keep is not None:
-        kinds = ("secret", "config")
-        done += retried(partial(cleanup.prune, engine, stack, kinds, call.keep, dry))
+        done += retried(partial(cleanup.prune, engine, stack, KINDS, call.keep, dry))
     if call.lock_owner is not None:
         with suppress(EngineError):  # the task that unlocks tries again
             lock.give_back(engine, stack, call.lock_owner)
