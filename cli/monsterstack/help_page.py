@@ -1,4 +1,4 @@
-"""The layout of a command's help: its examples, and then its options under headings."""
+"""The help's pages: a command's examples and options, and the list of checks."""
 
 import inspect
 from collections.abc import Callable, Mapping, Sequence
@@ -6,9 +6,36 @@ from typing import Any
 
 import click
 
-from .collection import PROGRAM, usages
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import (
+    CHECKS,
+    PROTECTING,
+)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import (
+    RULES,
+    is_guess,
+)
+
+from .collection import PROGRAM, SKIPPABLE, usages
 
 ANSIBLE_OPTIONS = "Options for Ansible"
+# The list of commands starts with these, in the order in which a project meets them.
+FIRST_YEAR = (
+    "init",
+    "apply",
+    "open",
+    "deploy",
+    "rollback",
+    "env set",
+    "status",
+    "logs",
+    "run",
+    "doctor",
+    "add-backups",
+    "volume restore",
+    "add-staging",
+    "maintenance",
+    "recover",
+)
 
 
 class DocumentedCommand(click.Command):
@@ -53,3 +80,28 @@ class DocumentedCommand(click.Command):
 def description_of(function: Callable[..., None]) -> str:
     """Return a function's docstring, whose first line is the command's line in the list."""
     return inspect.getdoc(function) or ""
+
+
+def checks_page(topic: str) -> str:
+    """Return the page for `checks` or for one check's name. Any other topic has none."""
+    sections = {
+        "Rules of the lint": {name: f"{rule.level}: {rule.help}" for name, rule in RULES.items()},
+        "Checks of preflight and the doctor": {
+            name: f"rejects {check.help}" for name, check in CHECKS.items()
+        },
+    }
+    formatter = click.HelpFormatter(max_width=120)
+    for title, texts in sections.items():
+        names = [name for name in texts if topic in ("checks", name)]
+        if names:
+            with formatter.section(title):
+                formatter.write_dl([(name, f"{texts[name]}.{_limits(name)}") for name in names])
+    return formatter.getvalue()
+
+
+def _limits(check: str) -> str:
+    """Return the sentences about the options that have no effect on a check."""
+    text = " `strict` leaves its warnings alone." if is_guess(check) else ""
+    if check not in SKIPPABLE:
+        return f"{text} --skip-checks and --force do not skip it."
+    return f"{text} --force does not skip it." if check in PROTECTING else text

@@ -10,7 +10,7 @@ from click.shell_completion import BashComplete, FishComplete, ZshComplete
 
 from .collection import MANUAL, PROGRAM, closest, subcommands, usages, version
 from .env import commands as env
-from .help_page import DocumentedCommand, description_of
+from .help_page import FIRST_YEAR, DocumentedCommand, checks_page, description_of
 from .live import commands as live
 from .playbook_command import PlaybookCommand
 
@@ -68,19 +68,25 @@ class Commands(click.Group):
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         prefix = f"{self.name} " if ctx.parent else ""
         width = max(map(len, self._builders))  # the same in all groups
-        groups: dict[str, list[tuple[str, str]]] = {}
+        groups: dict[str, list[str]] = {} if ctx.parent else {"The first year": list(FIRST_YEAR)}
         for full_name, usage in usages().items():
             name = full_name.removeprefix(prefix)
             if full_name.startswith(prefix) and name in self._builders:
-                row = (name.ljust(width), self._builders[name]().get_short_help_str())
-                groups.setdefault(usage.group, []).append(row)
-        for title, rows in groups.items():
+                groups.setdefault(usage.group, []).append(name)
+        for title, names in groups.items():
+            rows = [(name.ljust(width), self._builders[name]().short_help or "") for name in names]
             with formatter.section(title):
                 formatter.write_dl(rows)
 
 
 def show_help(command: tuple[str, ...]) -> None:
-    """Lists the commands, or explains one."""
+    """Lists the commands, or explains a command or a check.
+
+    A rejection ends with the name of its check, in square brackets. 'help checks' lists them all.
+    """
+    if page := checks_page(" ".join(command)):
+        click.echo(page, nl=False)
+        return
     words = [word for word in command if word[:1] != "-" or f"{command[0]} {word}" in usages()]
     application().main([*words, "--help"], PROGRAM)
 
@@ -139,7 +145,8 @@ def application() -> click.Group:
         params=[version_option],
         help=f"Runs your stack files on a Docker Swarm. Start with '{PROGRAM} init . --host "
         f"USER@ADDRESS' beside your Compose file, or with '{PROGRAM} init shop' for an example. "
-        f"'{PROGRAM} help COMMAND' shows a command's examples and options.",
+        f"'{PROGRAM} help COMMAND' shows a command's examples and options, and '{PROGRAM} help "
+        "checks' lists the checks that can reject a run.",
         # Click does not wrap a paragraph that starts with \b, so the path stays in one piece.
         epilog=f"\b\nMessages name pages of the manual, such as docs/nodes.md. It is in\n{MANUAL}",
         context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 120},

@@ -10,17 +10,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import (
-    CHECKS,
-    SKIPPABLE,
-)
-from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import RULES, Rule
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.definition import (
     SCHEMA,
     Key,
-)
-from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcommands import (
-    playbook_groups,
 )
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.vocabulary import (
     vocabulary,
@@ -34,15 +26,6 @@ def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
     """A Markdown table."""
     lines = [f"| {' | '.join(row)} |" for row in (head, *rows)]
     return "\n".join([lines[0], "|---" * len(head) + "|", *lines[1:]])
-
-
-def playbooks() -> str:
-    """Every playbook with its purpose, by group. help.yml explains their extra variables."""
-    purposes, rows = vocabulary()[1], []
-    for title, names in playbook_groups().items():
-        rows.append((f"**{title}**", ""))
-        rows += [(f"[{name}](../playbooks/{name})", purposes[name]) for name in names]
-    return table(("Playbook", "Purpose"), rows)
 
 
 def settings() -> str:
@@ -79,31 +62,7 @@ def definition() -> str:
     return table(("key", "kind", "meaning"), _keys("", SCHEMA))
 
 
-def lint_rules() -> str:
-    """The rules of lint.yml."""
-    rows = ((f"`{name}`", _severity(rule), rule.help) for name, rule in RULES.items())
-    return table(("rule", "severity", "finds"), rows)
-
-
-def _severity(rule: Rule) -> str:
-    if rule.protects:
-        return f"**{rule.level}**"
-    return f"*{rule.level}*" if rule.guesses else str(rule.level)
-
-
-def checks() -> str:
-    """The checks of preflight and the doctor that `skip_checks` takes."""
-    rows = ((f"`{name}`", one.help) for name, one in CHECKS.items() if name in SKIPPABLE)
-    return table(("Check", "Rejects"), rows)
-
-
-TABLES: dict[str, Callable[[], str]] = {
-    "playbooks": playbooks,
-    "settings": settings,
-    "definition": definition,
-    "lint-rules": lint_rules,
-    "checks": checks,
-}
+TABLES: dict[str, Callable[[], str]] = {"settings": settings, "definition": definition}
 
 
 def main() -> int:

@@ -6,6 +6,8 @@ import shlex
 import click
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.check_names import CHECKS
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import RULES
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.words import explain
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.subcommands import (
     playbook_groups,
@@ -36,10 +38,48 @@ def parse(words):
     return " ".join(names), command.make_context(name, words, parent=context).params
 
 
+def names_by_heading(line):
+    sections = dict(re.findall(r"^(\w[\w ]+):\n((?:  .+\n)+)", invoke(line).output, re.M))
+    sections.pop("Options", None)
+    return {title: re.findall(r"^  (\S.*?)  ", rows, re.M) for title, rows in sections.items()}
+
+
+def test_the_list_starts_with_15_commands_that_the_guide_teaches():
+    title, names = next(iter(names_by_heading("help").items()))
+    assert (title, len(names), len(set(names))) == ("The first year", 15, 15)
+    pages = re.findall(r"^\d\. \[.+?\]\((.+?)\)", (PROJECT / "docs/README.md").read_text(), re.M)
+    guide = "".join((PROJECT / "docs" / page).read_text() for page in pages)
+    assert [name for name in names if not re.search(rf"monsterstack {name}[ `\n]", guide)] == []
+
+
+def test_help_checks_lists_every_rule_and_check_once():
+    assert list(names_by_heading("help checks").values()) == [list(RULES), list(CHECKS)]
+
+
+def test_no_check_hides_the_help_of_a_command():
+    assert not {"checks", *RULES, *CHECKS} & {name.split()[0] for name in NAMES}
+
+
+@pytest.mark.parametrize(
+    ("name", "start", "end"),
+    [
+        ("place-room", "error: ", "reservations that do not fit."),
+        ("env-lost", "error: ", "stack. --force does not skip it."),
+        ("port-reserved", "error: ", "needs. --skip-checks and --force do not skip it."),
+        ("database-unpinned", "warning: ", "version. `strict` leaves its warnings alone."),
+        ("host-name", "rejects ", "two hosts with the same host name."),
+    ],
+)
+def test_help_explains_one_check_and_what_cannot_skip_it(name, start, end):
+    assert list(names_by_heading(f"help {name}").values()) == [[name]]
+    text = " ".join(invoke(f"help {name}").output.split())
+    assert f"{name} {start}" in text
+    assert text.endswith(end)
+
+
 def test_the_list_has_every_command_once_in_its_group():
-    sections = dict(re.findall(r"^(\w[\w ]+):\n((?:  .+\n)+)", invoke("--help").output, re.M))
-    del sections["Options"]
-    listed = {title: re.findall(r"^  (\S.*?)  ", rows, re.M) for title, rows in sections.items()}
+    listed = names_by_heading("--help")
+    del listed["The first year"]
     assert list(listed) == GROUPS
     assert sorted(name for names in listed.values() for name in names) == NAMES
     assert {"add-backups", "volume backup", "backup"} <= set(listed["Data"])
