@@ -36,7 +36,8 @@ class ActionModule(printing.Speaking):
                 return self._run_with_progress(task_vars)
             return super().run(tmp, task_vars)
         except AnsibleConnectionFailure as error:
-            # After an unreachable host, no `always` would unlock the stack.
+            # Report a failure. For an unreachable host, Ansible would skip the `always` section
+            # that unlocks the stack.
             refusal = printing.refuse(self, f"{printing.machine(self, task_vars)}: {error}")
             return {**refusal, "is_unreached": True}
 

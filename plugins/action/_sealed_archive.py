@@ -186,8 +186,8 @@ class ActionModule(ActionBase):
             "The existing files stay in use. If they are not the restored cluster's, the run "
             "fails before it changes a service: then move them away, and run this again."
             if own
-            else "Credentials that are not in the inventory will be missing: put the file beside "
-            "the other one."
+            else f"Credentials that are not in the inventory will be missing. Put {path.name} "
+            f"beside {newest[0]['path']}, and run this again."
         )
         return printing.say(self._display, f"{path} is not used: {why}. {text}")
 

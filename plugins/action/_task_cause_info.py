@@ -9,7 +9,7 @@ from ansible.plugins.action import ActionBase
 
 
 class ActionModule(ActionBase):
-    """Tolerates an unreachable host, after which no `always` would unlock the stack."""
+    """Tolerates an unreachable host. Ansible would skip `always`, and the lock would stay."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None

@@ -69,6 +69,8 @@ from ..module_utils.model.run_labels import RUN_STACK, labels_of
 from ..module_utils.records.stored import current_record, read_records
 from ..module_utils.recovery.mounted import loader_of
 
+AGAIN = "Wait until it has ended. Then run recover.yml again, with the same options."
+
 
 def read(engine: Engine) -> Record | None:
     return recovery_record.read(filter(None, [engine.find(f"/configs/{recovery_record.NAME}")]))
@@ -105,7 +107,7 @@ def check(engine: Engine, record: Record | None, params: dict[str, Any]) -> None
     """Raise EngineError unless the swarm is still as the plan has found it."""
     ends_rehearsal = (params["discard"] and not params["reopen"]) or (params["anew"] and record)
     if ends_rehearsal and not (record and record.is_rehearsal):
-        raise EngineError(0, "another run has begun a real recovery here. Repeat this one.")
+        raise EngineError(0, f"another run has begun a real recovery here. {AGAIN}")
     if params["anew"] and not record:
         running = sorted({stack_of(service) for service in engine.get("/services")} - {""})
         if running:
@@ -115,7 +117,7 @@ def check(engine: Engine, record: Record | None, params: dict[str, Any]) -> None
     elif record and params["reopen"]:
         live = {*record.done, *([] if params["discard"] else released(engine, record))}
         if taken := sorted(live & {*params["reopen"]}):
-            raise EngineError(0, f"another run has released {', '.join(taken)}. Repeat this one.")
+            raise EngineError(0, f"another run has released {', '.join(taken)}. {AGAIN}")
 
 
 def changed_record(record: Record, params: dict[str, Any]) -> Record:

@@ -27,7 +27,7 @@ _OWN = re.compile(
     r"(?:(?:MY|APP|SITE|PUBLIC|DJANGO)_)?(?:DOMAIN(?:_NAME)?|FQDN|ALLOWED_HOSTS|CSRF_TRUSTED_ORIGINS)"
     r"|(?:APP|SITE|PUBLIC|BASE|ROOT|EXTERNAL)_URL"
 )
-# With these words, a container means to listen, or to call itself.
+# Variables with these words in their names hold internal addresses.
 _INNER = re.compile(r"INTERNAL|PRIVATE|LOCAL|LISTEN|BIND|HEALTH|UPSTREAM|URLS")
 _BLANK = re.compile(r"(?i)\b(?:(?:replace|change)[-_]?me|your[-_.]?domain)\b")
 _HOST = re.compile(r"(?i)(?<![\w/.-])(?:\w+://)?\*?(\.?(?:[\w-]+\.)+[a-z]{2,})(?![\w.@-])")
