@@ -71,7 +71,7 @@ playbooks:
   add_backups.yml: sets up hourly backups of the volumes; start here
   help.yml: lists the playbooks and their extra variables
 
-# Every command by task, in the order of `monsterstack --help`, help.yml and docs/playbooks.md.
+# Every command by task, in the order of `monsterstack --help` and help.yml.
 #
 # examples   command lines without the program's name; a test parses each
 # details    a paragraph for the command's own help, such as which similar command to take instead
@@ -102,7 +102,7 @@ command_groups:
       examples: [teardown shop]
       details: The stack's volumes stay, unless you pass --volumes.
     completion: {examples: [completion bash]}
-    help: {examples: [help deploy, help volume restore]}
+    help: {examples: [help deploy, help volume restore, help checks, help volume-hides]}
   Release:
     deploy:
       examples: [deploy --dry-run, deploy, deploy --tag 2.0, deploy --pull --services db]

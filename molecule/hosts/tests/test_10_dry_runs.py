@@ -29,7 +29,7 @@ CHANGES = {
     "rolling_update.yml": (["tag=dry", "probe_dir={out}"], f"release dry: {A_RELEASE}"),
     "rotate_ca.yml": ([], "4 nodes would get certificates of the new CA"),
     "rotate_secrets.yml": (["probe_dir={out}"], "The old value of token stays valid"),
-    "scale.yml": (["web=4", "probe_dir={out}"], "web would have 4 replicas"),
+    "scale.yml": (["web=4", "probe_dir={out}"], "web would be scaled to 4 replicas"),
     "site.yml": (['{{"kiosk_settings": {{"status": 201}}}}'], A_RELEASE),
     "stop.yml": ([], "web: would be stopped, tasks before: 2"),
     "teardown.yml": (["confirm=kiosk", "volumes=true"], "would be removed: .*kiosk_data"),

@@ -126,8 +126,7 @@ RULES: dict[str, Rule] = {
     "port-reserved": _barrier("a published port that is invalid, or that SSH or Swarm needs"),
     "port-taken": _error("a published port that another service, a container or a program has"),
     "port-withheld": _notice(
-        "a [private port](stacks.md#ports), which is not published; an error if a smoke test needs "
-        "it"
+        "a private port (docs/stacks.md), which is not published; an error if a smoke test needs it"
     ),
     "port-undeclared": _guard(
         "a private port that a running service publishes, or a closed port that would open"

@@ -164,11 +164,11 @@ def release_summary(
         if restored := (files.get("recorded") or {}).get("number"):
             lines.append(f"  rolled back to number {restored}")
         lines += _numbers(result.get("record") or {}, running.get("current") or {})
-    has = "would have" if dry else "has"
+    was = "would be" if dry else "was"
     for name, entry in sorted((scale or {}).items()):
         lines.append(
-            f"  {name} {has} {entry['replicas']} replicas by scale.yml, until the configured "
-            f"count ({entry['instead_of']}) changes"
+            f"  {name} {was} scaled to {entry['replicas']} replicas; that holds until you change "
+            f"its configured count ({entry['instead_of']})"
         )
     is_plain = bool(files.get("files"))  # the stack has Compose or stack files, not a template
     if not (is_plain or cluster.get("workers")):

@@ -212,9 +212,9 @@ def test_the_summary_shows_manually_scaled_services() -> None:
     scale = {"web": {"replicas": 6, "instead_of": 3}}
     cluster = {"workers": True, "zones": True}
     lines = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster, scale)
-    assert any("web has 6 replicas" in line and "(3)" in line for line in lines)
+    assert any("web was scaled to 6 replicas" in line and "(3)" in line for line in lines)
     dry = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster, scale, True)
-    assert any("web would have 6 replicas" in line for line in dry)
+    assert any("web would be scaled to 6 replicas" in line for line in dry)
 
 
 ADDRESSES: dict[str, tuple[dict[str, Any], dict[str, str]]] = {
