@@ -80,9 +80,10 @@ class Heartbeat:
         what = (
             textwrap.shorten(details, STATUS_WIDTH, placeholder=" …") or f"{name}{on_hosts(hosts)}"
         )
-        # Many short tasks that change nothing are silent too.
-        lead = f"still waiting ({now - since:.0f} s)" if now - since >= 3 else "still working"
-        progress.event(self._display, f"{lead}: {what}")
+        # Many short tasks are silent too. The newest gets no name, because it may be skipped.
+        is_long = now - since >= 3
+        line = f"still waiting ({now - since:.0f} s): {what}" if is_long else "still working"
+        progress.event(self._display, line)
         self._printed, self.printed_at = printing.last_printed(), now
 
     def _work(self) -> None:

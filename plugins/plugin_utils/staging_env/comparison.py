@@ -12,6 +12,7 @@ from functools import cached_property
 from ...module_utils.model.passwords import PLACEHOLDER
 from ...module_utils.model.secret_names import is_password
 from ...module_utils.stackfile import compose, exposure, routes
+from ...module_utils.stackfile.compose_values import ComposeError
 from ...module_utils.stackfile.database_folders import holds_database
 from ...module_utils.stackfile.dotenv import read_dotenv
 from ...module_utils.stackfile.job_entries import JobCommand
@@ -77,7 +78,7 @@ class Rendered:
     @cached_property
     def _databases(self) -> set[str]:
         """The services that are databases. A built one shows that by the folder of its data."""
-        with suppress(compose.ComposeError):  # the lint reports that
+        with suppress(ComposeError):  # the lint reports that
             return {
                 name
                 for name, service in compose.parse(self.plain.read.document).services.items()
