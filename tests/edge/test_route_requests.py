@@ -11,6 +11,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
+from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.lost_files import FileClient
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.page_client import PageClient
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.route_requests import Client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge.route_site import Site
@@ -195,9 +196,17 @@ def test_an_address_that_clients_cannot_use_is_found(edge, path, origin):
     assert (found.state, found.wrong_origin) == ("ok", origin)
 
 
-def test_the_request_before_a_release_reads_no_page(edge):
+def test_a_plain_client_reads_no_page(edge):
     found = edge.request("/form", client=Client(None, ca=None))
     assert (found.state, found.wrong_origin) == ("ok", "")
+
+
+@pytest.mark.parametrize("route", ["/", "/login/"])
+def test_a_file_is_gone_if_it_gets_404_or_a_page(edge, route):
+    paths = [f"{route}404", f"{route}kept.js", "/good"]
+    found = edge.request(route, client=FileClient(None, paths, is_guarded=route != "/"))
+    # Behind the edge, only the route's own paths can be requested.
+    assert (found.linked, found.detail) == (["/404", "/good"] if route == "/" else paths[:1], "")
 
 
 def test_a_local_redirect_is_named_without_its_query(edge):

@@ -190,7 +190,7 @@ def _relay(
     # The routes of the last release serve until this one has converged.
     serving = _listeners(stack, relay.without_relay(current.recorded))
     ports = relay.numbered(wanted | serving, current.ports)
-    return relay.service(ports, edge, relay.pausing(stack, written))
+    return relay.service(ports, edge, relay.pausing(stack, written), relay.retrying(stack, written))
 
 
 def _steps(stack: str, document: Document, edge: Edge, current: Current) -> list[dict[str, Any]]:
@@ -200,8 +200,11 @@ def _steps(stack: str, document: Document, edge: Edge, current: Current) -> list
         return []
     ports = relay.ports_in(relay.labels_of(document["services"][RELAY]))
     steps = []
-    starts_waiting = relay.waiting_in(document) - relay.waiting_in(current.recorded)
-    if starts_waiting or not ports.items() <= current.ports.items():
+    has_more = any(
+        relay.listed_in(document, label) - relay.listed_in(current.recorded, label)
+        for label in (relay.WAITING, relay.RETRYING)
+    )
+    if has_more or not ports.items() <= current.ports.items():
         steps.append(_step(document, {RELAY: document["services"][RELAY]}))
     switched = {
         n: v for n, v in for_rollback(stack, current.recorded, ports).items() if n in active

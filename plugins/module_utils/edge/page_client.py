@@ -7,17 +7,19 @@ from __future__ import annotations
 import http.client
 import socket
 import time
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import replace
 
+from ..engine.client import Engine
 from ..model.route_targets import Route
 from ..rollout import route_page
 from ..rollout.route_result import RouteResult
-from .route_requests import BROKEN, Client, Response
+from .route_requests import BEFORE_SECONDS, BROKEN, Client, Response
+from .route_site import Site
 
 
 class PageClient(Client):
-    """A Client whose results have `wrong_origin`."""
+    """A Client whose results have `wrong_origin` and `linked`."""
 
     page_bytes, page_seconds = 256 * 2**10, 2.0  # a page may be large, or never end
 
@@ -48,7 +50,18 @@ class PageClient(Client):
         else:
             page = response.body if response.status == 200 else b""
             origin, kind = route_page.wrong_in_page(page, url, route.port, names)
+            result = replace(result, linked=route_page.linked_files(page, url, route.host))
         if result.wrong_origin or not origin:
             return result
         setting = next(iter(route_page.trust_settings(response.headers, response.cookies)), "")
         return replace(result, wrong_origin=origin, wrong_in=kind, trust_setting=setting)
+
+
+def request_before(engine: Engine, stack: str) -> list[RouteResult]:
+    """Return the states of a stack's routes before a release. Raises EngineError."""
+    site = Site.read(engine)
+    if not (routes := [route for route in site.routes if route.stack == stack]):
+        return []
+    with closing(PageClient(engine, None, BEFORE_SECONDS)) as client:
+        client.page_seconds = 0.5  # the release waits, and a page's head has most of its links
+        return client.request_all(site, routes)

@@ -393,12 +393,3 @@ def _address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
         return ipaddress.ip_address(host)
     except ValueError:
         return None
-
-
-def request_before(engine: Engine, stack: str) -> list[RouteResult]:
-    """Return the states of a stack's routes before a release. Raises EngineError."""
-    site = Site.read(engine)
-    if not (routes := [route for route in site.routes if route.stack == stack]):
-        return []
-    with closing(Client(engine, None, BEFORE_SECONDS)) as client:
-        return client.request_all(site, routes)

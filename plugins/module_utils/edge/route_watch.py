@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from concurrent.futures import Future, wait
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import dataclass, field, replace
 
 from ..engine import progress
@@ -20,7 +20,7 @@ from ..rollout.route_result import WORKING, Certificate, Effect, RouteResult, St
 from ..rollout.route_verdict import ON_LOOPBACK, Streak
 from ..rollout.snapshot import Snapshot, created_at, health_check, state_of
 from ..rollout.verdict import excused
-from . import upstreams
+from . import lost_files, upstreams
 from .route_requests import Client
 from .route_site import Site
 from .route_sockets import explained, listening_problem
@@ -177,6 +177,23 @@ class RouteWatch:
         judged = page_findings.with_whole_site(results, self._routes, starts)
         for followed, result in zip(done.values(), judged):
             followed.result = result
+
+    def find_lost_files(self, keep: Callable[[], None]) -> None:
+        """Warn of files that only the previous page had, after the last step."""
+        if not (self._site and self._converged_at) or self._release.is_return:
+            return
+        for route, followed in self._routes.items():
+            result = followed.result
+            if not (result and result.is_page and result.effect is Effect.NONE):
+                continue
+            if paths := lost_files.dropped(result, self._release.before):
+                with closing(lost_files.FileClient(self._engine, paths, result.guarded)) as client:
+                    asked = client.start(self._site, route)
+                    while wait([asked], 1.0).not_done:
+                        keep()
+                followed.result = lost_files.judged(self._engine, result, asked.result())
+                if asked.result().linked:
+                    return  # several routes may lead to one page
 
     def _add_look(self, followed: _Followed, seen: RouteResult | None) -> None:
         """Keep the verdict of many requests, and add what only the look has seen."""

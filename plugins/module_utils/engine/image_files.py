@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import PurePosixPath
 
+from ..model.api import Api
 from .client import Engine, EngineError
 
 SECONDS = 20  # for reading one folder
@@ -31,9 +32,10 @@ class _Stream(io.BytesIO):
 
 
 @contextmanager
-def unstarted(engine: Engine, reference: str) -> Iterator[str]:
+def unstarted(engine: Engine, reference: str, mounts: Sequence[Api] = ()) -> Iterator[str]:
     """Yield the API path of a container that never starts. Raises EngineError."""
-    body = {"Image": reference, "Entrypoint": ["/bin/sh"], "HostConfig": {"NetworkMode": "none"}}
+    host = {"NetworkMode": "none", **({"Mounts": mounts} if mounts else {})}
+    body = {"Image": reference, "Entrypoint": ["/bin/sh"], "HostConfig": host}
     container = f"/containers/{engine.post('/containers/create', body)['Id']}"
     try:
         yield container
@@ -55,17 +57,25 @@ def changed(engine: Engine, old: str, new: str, folders: Sequence[str]) -> list[
 def _hashes(engine: Engine, container: str, folder: str) -> dict[str, str]:
     """Return a hash for each file and link in a folder. Times and owners do not count."""
     found = {}
-    pieces = engine.stream(f"{container}/archive", {"path": f"{folder}/."}, SECONDS)
+    for path, member, archive in members(engine, container, folder, SECONDS):
+        digest = hashlib.sha256(member.linkname.encode(errors="replace"))
+        content = archive.extractfile(member) if member.isfile() else None
+        while content and (piece := content.read(2**20)):
+            digest.update(piece)
+        found[path] = digest.hexdigest()
+    return found
+
+
+def members(
+    engine: Engine, container: str, folder: str, seconds: float
+) -> Iterator[tuple[str, tarfile.TarInfo, tarfile.TarFile]]:
+    """Yield each file and link below a folder with its path. Raises what `changed` raises."""
+    pieces = engine.stream(f"{container}/archive", {"path": f"{folder.rstrip('/')}/."}, seconds)
     try:
         with tarfile.open(fileobj=_Stream(pieces), mode="r|") as archive:
             for member in archive:
-                digest = hashlib.sha256(member.linkname.encode(errors="replace"))
-                content = archive.extractfile(member) if member.isfile() else None
-                while content and (piece := content.read(2**20)):
-                    digest.update(piece)
                 if not member.isdir():
-                    found[str(PurePosixPath(folder, member.name))] = digest.hexdigest()
+                    yield str(PurePosixPath(folder, member.name)), member, archive
     except EngineError as problem:
         if problem.status != 404:
             raise
-    return found

@@ -19,7 +19,7 @@ from ..records.history import short_image
 from ..records.store import look_at_releases, record
 from ..records.stored import Record
 from ..rollout.snapshot import FAILED, Snapshot
-from ..stackfile import mounts
+from ..stackfile import assets, mounts
 from ..stackfile.dialect import KEY
 from .server_versions import version_of
 
@@ -126,7 +126,7 @@ def with_images(
                 mount = {"type": "volume", "source": key, "target": path}
                 body["volumes"] = [*(body.get("volumes") or ()), mount]
                 result["volumes"] = {**(result.get("volumes") or {}), key: {}}
-    return result
+    return assets.mounted(stack, result)
 
 
 def lines(target: Record, images: Mapping[str, str]) -> list[str]:

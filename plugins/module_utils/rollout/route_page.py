@@ -32,6 +32,9 @@ SETTINGS = (
     (r"laravel.session=", "trustProxies in Laravel's bootstrap/app.php"),
     (r"server: nginx", "proxy_set_header X-Forwarded-Proto $http_x_forwarded_proto in nginx"),
 )
+# An open page may need these files again, or others that they import.
+_LOADED = re.compile(r"/[\w./~@%+=-]+\.(?:m?js|css|wasm)", re.ASCII)
+MOST_LINKED = 50
 ANY_SETTING = "10.0.0.0/8 among its trusted proxies"
 
 
@@ -45,6 +48,24 @@ class _Addresses(HTMLParser):
         has_address = tag != "meta" or given.get("property") in ("og:url", "og:image")
         if tag in ELEMENTS and has_address and (address := given.get(ELEMENTS[tag][0])):
             self.found[tag].append(address.strip())
+
+
+def _addresses(page: bytes) -> dict[str, list[str]]:
+    parser = _Addresses()
+    with suppress(AssertionError):  # the parser raises it for some invalid declarations
+        parser.feed(page.decode(errors="replace"))
+    return parser.found
+
+
+def linked_files(page: bytes, url: str, host: str) -> list[str]:
+    """Return the paths of the scripts and styles that a page loads from `host`."""
+    found, paths = _addresses(page), []
+    for address in (*found["script"], *found["link"]):
+        with suppress(ValueError):
+            target = urlsplit(urljoin(urljoin(url, next(iter(found["base"]), "")), address))
+            if target.hostname == host and _LOADED.fullmatch(target.path):
+                paths.append(target.path)
+    return list(dict.fromkeys(paths))[:MOST_LINKED]
 
 
 def wrong_origin(address: str, url: str, port: int, names: Collection[str] = ()) -> str:
@@ -69,10 +90,7 @@ def wrong_origin(address: str, url: str, port: int, names: Collection[str] = ())
 
 def wrong_in_page(page: bytes, url: str, port: int, names: Collection[str] = ()) -> tuple[str, str]:
     """Return the first wrong origin in an HTML page and its kind of element, or empty texts."""
-    parser = _Addresses()
-    with suppress(AssertionError):  # the parser raises it for some invalid declarations
-        parser.feed(page.decode(errors="replace"))
-    for tag, addresses in parser.found.items():
+    for tag, addresses in _addresses(page).items():
         for address in addresses:
             if origin := wrong_origin(address, url, port, names):
                 return origin, ELEMENTS[tag][1]

@@ -76,6 +76,7 @@ class RouteResult:
     wrong_in: str = ""  # where it stands, such as "a form"
     variables: list[str] = field(default_factory=list)  # those of the service that have it
     trust_setting: str = ""  # the likely setting with which the service trusts the edge
+    linked: list[str] = field(default_factory=list)  # the paths of its page's scripts and styles
     debug_page: DebugPage | None = None
     filters_host: bool = False  # it serves the page for localhost, and not for the route's name
     # Why each service behind the route's own proxy is not ready.

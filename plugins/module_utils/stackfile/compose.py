@@ -17,6 +17,7 @@ from ..model.references import image_name
 from . import start_order, yaml_parser
 from .compose_values import ComposeError, finite_number, seconds
 from .dialect import Notes, notes_of
+from .mounts import ASSETS_KEY
 
 PORTS = re.compile(r"([0-9]{1,5})(?:-([0-9]{1,5}))?")
 # docker/go-units, parseSize.
@@ -227,7 +228,7 @@ def parse(document: Mapping[str, Any]) -> Compose:
         secrets=_externals(_section(document, "secrets")),
         configs=_externals(_section(document, "configs")),
         networks=_section(document, "networks"),
-        volumes=_section(document, "volumes"),
+        volumes={k: v for k, v in _section(document, "volumes").items() if not _is_assets(k)},
         translated=notes_of(document),
     )
 
@@ -343,7 +344,11 @@ def _service(name: str, given: Any, withheld: Any) -> Service:
         networks=tuple(
             str(network) for network in _items(body.get("networks"), f"{where}, networks")
         ),
-        volumes=tuple(_volume(item) for item in _items(body.get("volumes"), f"{where}, volumes")),
+        volumes=tuple(
+            volume
+            for volume in map(_volume, _items(body.get("volumes"), f"{where}, volumes"))
+            if not _is_assets(volume.source)
+        ),
         healthcheck=_healthcheck(body.get("healthcheck"), where),
         update=rollout(deploy.get("update_config"), f"{where}, update_config"),
         rollback=rollout(deploy.get("rollback_config"), f"{where}, rollback_config"),
@@ -463,6 +468,11 @@ def _port_numbers(value: Any, where: str) -> list[int]:
     if not first <= last <= 65535:
         raise ComposeError(f"{where}: {value!r} is not a port.")
     return list(range(first, last + 1))
+
+
+def _is_assets(key: object) -> bool:
+    """Return whether assets.py has added a volume. No rule about data applies to it."""
+    return str(key).startswith(ASSETS_KEY)
 
 
 def _volume(item: Any) -> Volume:

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from .dialect import COMPOSE, SWARM
+from .mounts import normal
 from .route_values import (
     WAITS,
     are_headers,
@@ -34,6 +35,10 @@ def _is_pattern(text: str) -> bool:
     except re.error:
         return False
     return True
+
+
+def _is_folder(path: str) -> bool:
+    return path.startswith("/") and path.isprintable() and normal(path) != "/"
 
 
 def _is_port_range(value: object) -> bool:
@@ -417,6 +422,13 @@ SCHEMA = Key(
                     ),
                 },
             ),
+        ),
+        "assets": Key(
+            "dictionary",
+            "by service, the image's folder whose files [outlast their release]"
+            "(edge.md#open-pages)",
+            recheck=True,
+            each=Key("text", like="a folder such as /app/dist/assets", fits=_is_folder),
         ),
         "public_ports": Key(
             "dictionary",

@@ -51,6 +51,7 @@ class CarriedKeys:
     schedule: dict[str, Any] = field(default_factory=dict)
     databases: dict[str, Any] = field(default_factory=dict)
     public_ports: dict[str, Any] = field(default_factory=dict)
+    assets: dict[str, str] = field(default_factory=dict)
     private: bool = False
     private_allow: list[str] = field(default_factory=list)
 

@@ -16,6 +16,8 @@ from ..model.text import sha256
 PIN = "monsterstack.volume."
 # A service label: the volumes and host folders that the service may leave behind.
 MOVABLE = "monsterstack.swarm.movable"
+# The label of a volume that assets.py has added, and the prefix of its key in a stack file.
+ASSETS, ASSETS_KEY = "monsterstack.swarm.assets", "monsterstack-assets-"
 # Every node mounts the shared storage at SHARED_ROOT; the names of its volumes end with SHARED.
 SHARED_ROOT = "/mnt/shared"
 SHARED = "-shared"
@@ -146,8 +148,18 @@ def of_spec(spec: Mapping[str, Any]) -> list[Mount]:
         )
         for mount in container.get("Mounts") or ()
         for driver in [(mount.get("VolumeOptions") or {}).get("DriverConfig") or {}]
-        if mount.get("Source") and mount.get("Type") in ("volume", "bind")
+        if mount.get("Source") and mount.get("Type") in ("volume", "bind") and not _is_assets(mount)
     ]
+
+
+def assets_in(spec: Mapping[str, Any]) -> str:
+    """Return the folder of assets in a service's Spec, or ""."""
+    container = spec["TaskTemplate"].get("ContainerSpec") or {}
+    return next((one["Target"] for one in container.get("Mounts") or () if _is_assets(one)), "")
+
+
+def _is_assets(mount: Mapping[str, Any]) -> bool:
+    return ASSETS in ((mount.get("VolumeOptions") or {}).get("Labels") or {})
 
 
 def movable(labels: Mapping[str, str] | None) -> set[str]:

@@ -19,7 +19,7 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from ..model import discovery
-from . import compose, compose_values, pauses, route_labels, route_values, routes
+from . import assets, compose, compose_values, pauses, route_labels, route_values, routes
 
 Document = Mapping[str, Any]
 Labels = Mapping[str, str]
@@ -28,6 +28,7 @@ RELAY = "edge-relay"  # the service, and the key of its network
 LISTENERS = "monsterstack.swarm.relay"  # on the relay: its listeners, as JSON
 REPLACED = "monsterstack.swarm.relayed"  # on a service: its original labels, as JSON
 WAITING = "monsterstack.swarm.relay-waits"  # on the relay: the services whose requests wait
+RETRYING = "monsterstack.swarm.relay-retries"  # on the relay: see `retrying`
 SHARED = "monsterstack.swarm.shared-edge"  # "true" keeps a service in `edge`
 # Docker's resolver takes a task's networks by name, and this prefix sorts before `edge`.
 NETWORK_PREFIX = "behind-edge-"
@@ -35,6 +36,8 @@ LONGEST_NAME = 63
 # Below the ephemeral ports, from which the relay connects.
 FIRST_PORT, PORTS = 10000, 20000
 MOST_TASKS = 128
+# A page cannot work without these files.
+ASSET_ENDINGS = ".js .mjs .css .wasm .woff2"
 
 _BALANCER = re.compile(r"(traefik\.http\.services\.[^.]+\.loadbalancer\.)(.+)", re.IGNORECASE)
 _PROVIDER = re.compile(r"traefik\.(?:swarm|docker)\.(network|lbswarm)", re.IGNORECASE)
@@ -81,6 +84,10 @@ class Listener:
     port: int
     tasks: bool = False
     cookie: str = ""
+
+    @property
+    def target(self) -> str:
+        return f"{self.service}:{self.port}"
 
 
 @dataclass(frozen=True)
@@ -198,9 +205,28 @@ def pausing(stack: str, document: Document) -> set[str]:
     return {f"{stack}_{n}" for n in listeners(stack, document) if pauses.pauses(services[n])}
 
 
+def retrying(stack: str, document: Document) -> set[str]:
+    """Return SERVICE:PORT of the listeners that ask another task for an asset that one lacks.
+
+    An old task lacks the new files if it has no volume for them yet, or lists them at its start.
+    """
+    plain: dict[str, bool] = {}
+    for name in assets.folders(document):
+        balancers = _balancers(labels_of(document["services"][name]))
+        for prefix, one in listeners(stack, document).get(name, {}).items():
+            is_plain = balancers[prefix].get("server.scheme", "http") == "http"
+            plain[one.target] = is_plain and plain.get(one.target, True)
+    return {target for target, is_plain in plain.items() if is_plain}
+
+
+def listed_in(document: Document, label: str) -> set[str]:
+    """Return the entries of WAITING or RETRYING on a document's relay."""
+    return set(labels_of(document["services"].get(RELAY) or {}).get(label, "").split())
+
+
 def waiting_in(document: Document) -> set[str]:
     """Return the full names of the services whose requests wait at a document's relay."""
-    return set(labels_of(document["services"].get(RELAY) or {}).get(WAITING, "").split())
+    return listed_in(document, WAITING)
 
 
 def relabelled(stack: str, document: Document, ports: Mapping[Listener, int]) -> dict[str, Any]:
@@ -266,13 +292,17 @@ def without_relay(document: Document) -> dict[str, Any]:
 
 
 def service(
-    ports: Mapping[Listener, int], edge: Edge, waiting: Collection[str] = ()
+    ports: Mapping[Listener, int],
+    edge: Edge,
+    waiting: Collection[str] = (),
+    retried: Collection[str] = (),
 ) -> dict[str, Any]:
     """Return the relay's entry in a compose file, without its networks."""
     listed = {str(port): asdict(one) for one, port in ports.items()}
     labels = {LISTENERS: json.dumps(listed, sort_keys=True)}
-    if waiting:
-        labels[WAITING] = " ".join(sorted(waiting))
+    for label, entries in ((WAITING, waiting), (RETRYING, retried)):
+        if entries:
+            labels[label] = " ".join(sorted(entries))
     listens = f":{min(ports.values()):04X} 00000000:0000 0A"
     # A release waits for the monitor's time, and an HAProxy that listens does not fail later.
     rollout = {"order": "start-first", "monitor": "10s"}
@@ -281,7 +311,7 @@ def service(
         "image": edge.image,
         "entrypoint": ["sh", "-ec"],
         "command": [f"{discovery.wait_for_any(one.service for one in ports)}; {start}"],
-        "environment": {"CONFIG": configuration(ports, edge, waiting)},
+        "environment": {"CONFIG": configuration(ports, edge, waiting, retried)},
         "user": "65532:65532",
         "read_only": True,
         "cap_drop": ["ALL"],
@@ -307,13 +337,18 @@ def service(
     }
 
 
-def configuration(ports: Mapping[Listener, int], edge: Edge, waiting: Collection[str] = ()) -> str:
-    """Return HAProxy's configuration. Only sticky sessions make it read the requests.
+def configuration(
+    ports: Mapping[Listener, int],
+    edge: Edge,
+    waiting: Collection[str] = (),
+    retried: Collection[str] = (),
+) -> str:
+    """Return HAProxy's configuration. Only sticky sessions and `retried` make it read requests.
 
     A connection to one of the `waiting` services is held until a task accepts it.
     """
     lines = ["global", "maxconn 20000", "nbthread 1"]
-    if any(listener.cookie for listener in ports):
+    if retried or any(listener.cookie for listener in ports):
         lines += [f"tune.bufsize {edge.header_bytes}", "tune.http.maxhdr 1000"]
     resolver = ["parse-resolv-conf", "accepted_payload_size 8192", "hold obsolete 1s"]
     if waiting:
@@ -342,18 +377,25 @@ def configuration(ports: Mapping[Listener, int], edge: Edge, waiting: Collection
             # Each attempt takes a second: it times out, or HAProxy pauses after a refusal.
             lines += ["timeout connect 1s", f"retries {pauses.WAIT_SECONDS}"]
             lines.append("default-server resolvers lasting")
+        # The edge would take HAProxy's error page for a task's response, and would not retry.
+        silent = [f"errorfile {status} /dev/null" for status in (502, 503, 504)]
         if listener.cookie:
             name, *attributes = listener.cookie.split()
             added = "".join(f" attr {attribute}" for attribute in attributes)
             lines += ["mode http", f"cookie {name} insert indirect nocache dynamic{added}"]
-            lines.append(f"dynamic-cookie-key {listener.service}")
-            # The edge would take HAProxy's error page for a task's response, and would not retry.
-            lines += [f"errorfile {status} /dev/null" for status in (502, 503, 504)]
+            lines += [f"dynamic-cookie-key {listener.service}", *silent]
         if listener.tasks:
-            target = f"tasks.{listener.service}:{listener.port}"
-            lines.append(f"server-template task {MOST_TASKS} {target}")
+            server = f"server-template task {MOST_TASKS} tasks.{listener.target}"
         else:
-            lines.append(f"server vip {listener.service}:{listener.port} init-addr libc,none")
+            server = f"server vip {listener.target} init-addr libc,none"
+        lines.append(server)
+        # A sticky client stays with its page's task, and a service that pauses has only one.
+        if listener.target in retried and not (listener.cookie or listener.service in waiting):
+            is_asset = f"{{ method GET HEAD }} {{ path_end {ASSET_ENDINGS} }}"
+            lines += ["mode http", *silent, f"use_backend assets-{port} if {is_asset}"]
+            lines += [f"backend assets-{port}", "mode http", *silent, "retry-on conn-failure 404"]
+            # Swarm picks a task for each connection, so no attempt may reuse one.
+            lines += ["option http-server-close", "http-reuse never", server]
     return "\n".join(lines)
 
 
