@@ -65,7 +65,7 @@ from ..module_utils.engine import image_files, private_files
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.pulls import LOGINS_OPTION, pull_image
 from ..module_utils.model.api import Api
-from ..module_utils.model.asset_exchange import AssetExchange, AssetVolume
+from ..module_utils.model.asset_exchange import AssetExchange
 from ..module_utils.model.codec import decode
 from ..module_utils.stackfile import mounts
 
@@ -150,11 +150,11 @@ class Node:
         """Raises UnfitError too."""
         exchange = self._exchange
         self._check_writes()
-        if not (new := self._open(exchange.new)).own:
-            self._engine.delete(f"/volumes/{exchange.new.name}")
+        if not (new := self._open(exchange.volume, exchange.image)).own:
+            self._engine.delete(f"/volumes/{exchange.volume}")
             raise UnfitError("its image has no files there")
-        share(new, [self._open(volume) for volume in exchange.old])
-        wanted = {*exchange.kept, exchange.new.name, *(volume.name for volume in exchange.old)}
+        share(new, [self._open(volume, image) for volume, image in exchange.old.items()])
+        wanted = {*exchange.kept, *exchange.old, exchange.volume}
         mine = {"label": [f"{key}={value}" for key, value in self._labels.items()]}
         for volume in self._engine.get("/volumes", filters=mine)["Volumes"] or ():
             if volume["Name"] not in wanted:
@@ -170,16 +170,16 @@ class Node:
                     if change["Path"].startswith(f"{self._exchange.folder}/"):
                         raise UnfitError("its tasks write there")
 
-    def _open(self, volume: AssetVolume) -> Assets:
+    def _open(self, volume: str, image: str) -> Assets:
         """Return a volume, which the engine fills from the image when it creates a container."""
-        engine, path = self._engine, f"/volumes/{volume.name}"
+        engine, path = self._engine, f"/volumes/{volume}"
         if not ((found := engine.find(path)) and any(Path(found["Mountpoint"]).iterdir())):
-            if not engine.find(f"/images/{volume.image}/json"):
-                pull_image(engine, volume.image, self._logins)
-            found = engine.post("/volumes/create", {"Name": volume.name, "Labels": self._labels})
-            mount = {"Type": "volume", "Source": volume.name, "Target": self._exchange.folder}
+            if not engine.find(f"/images/{image}/json"):
+                pull_image(engine, image, self._logins)
+            found = engine.post("/volumes/create", {"Name": volume, "Labels": self._labels})
+            mount = {"Type": "volume", "Source": volume, "Target": self._exchange.folder}
             try:
-                with image_files.unstarted(engine, volume.image, [mount]):
+                with image_files.unstarted(engine, image, [mount]):
                     pass
             except EngineError:
                 engine.delete(path)  # no task may start with a part of the files

@@ -8,7 +8,8 @@ from collections.abc import Mapping, Sequence
 
 from ..model import placement
 from ..model.api import Api
-from ..model.asset_exchange import AssetExchange, AssetVolume
+from ..model.asset_exchange import AssetExchange
+from ..model.codec import encode
 from ..model.references import parse_reference
 from ..records.stored import Record
 from ..stackfile import assets, compose
@@ -20,16 +21,16 @@ def by_node(
     records: Sequence[Record],
     running: Mapping[str, Api],
     nodes: Sequence[Api],
-) -> dict[str, list[AssetExchange]]:
-    """Return the work for each node that may get a task. `records` has the newest first."""
+) -> dict[str, list[Api]]:
+    """Return the encoded work for each node that may get a task. `records` are newest first."""
     files = [one.get("compose") or {} for one in records if one["verdict"] == "converged"]
-    found: dict[str, list[AssetExchange]] = {}
+    found: dict[str, list[Api]] = {}
     for name in assets.folders(document):
         if exchange := _exchange(stack, name, document, files, running):
             texts = compose.parse(document).services[name].constraints
             constraints = placement.read_constraints(texts)[0]
             for node in placement.eligible(map(placement.node_from_api, nodes), constraints):
-                found.setdefault(node.name, []).append(exchange)
+                found.setdefault(node.name, []).append(encode(exchange))
     return found
 
 
@@ -38,20 +39,20 @@ def _exchange(
 ) -> AssetExchange | None:
     folder = assets.folders(document)[name]
 
-    def volume(image: str) -> AssetVolume:
-        reference = str(parse_reference(image)._replace(tag=""))
-        return AssetVolume(assets.volume_name(stack, name, image, folder), reference)
+    def with_volume(body: Api) -> tuple[str, str]:
+        image = str(parse_reference(body["image"])._replace(tag=""))
+        return assets.volume_name(stack, name, image, folder), image
 
-    new = volume(document["services"][name]["image"])
+    volume, image = with_volume(document["services"][name])
     # After an interrupted release, tasks of the last good one run beside those of the service.
     serving = [running.get(name), *((file.get("services") or {}).get(name) for file in files[:1])]
-    old = [one for one in dict.fromkeys(volume(x["image"]) for x in serving if x) if one.name]
+    old = dict(with_volume(body) for body in serving if body)
     # The volumes of the last good release and of the one before have each other's files.
     recent = list(dict.fromkeys(assets.volume_of(file, name) for file in files))[:2]
-    is_shared = new.name in recent and [one.name for one in old] == recent[:1]
-    if is_shared or not new.name:
+    if not volume or (volume in recent and list(old) == recent[:1]):
         return None
-    return AssetExchange(name, folder, new, [one for one in old if one != new], recent)
+    others = {key: value for key, value in old.items() if key not in ("", volume)}
+    return AssetExchange(name, folder, volume, image, others, recent)
 
 
 def plan_lines(document: Api, entries: Mapping[str, Api]) -> list[str]:

@@ -8,19 +8,12 @@ from dataclasses import dataclass
 
 
 @dataclass(frozen=True)
-class AssetVolume:
-    """The volume with the assets of `image`, which is `name@digest`."""
-
-    name: str
-    image: str
-
-
-@dataclass(frozen=True)
 class AssetExchange:
-    """One service's work on a node. The volumes in `kept` stay for a rollback."""
+    """One service's work on a node. Images are `name@digest`."""
 
     service: str
     folder: str
-    new: AssetVolume
-    old: list[AssetVolume]
-    kept: list[str]
+    volume: str
+    image: str
+    old: dict[str, str]  # the images that serve now, by their volumes
+    kept: list[str]  # the volumes that stay for a rollback

@@ -101,7 +101,7 @@ def test_the_nodes_get_work_only_for_releases_that_lack_each_others_files(good, 
     records.insert(0, {"verdict": "rolled_back", "compose": stack_file("f")})
     live = {"web": {"image": image(running)}} if running else {}
     work = asset_exchanges.by_node("shop", stack_file(new), records, live, [node("w1")])
-    assert ("".join(one.image[-1] for one in work["w1"][0].old) if work else None) == old
+    assert ("".join(one[-1] for one in work["w1"][0]["old"].values()) if work else None) == old
 
 
 def test_only_nodes_that_may_get_a_task_get_work():
