@@ -5,6 +5,7 @@ requires_ansible: ">=2.22.0,<2.23.0"
 # For module_defaults: what is set for a group holds for each of its modules.
 action_groups:
   engine: # all that ask the Docker Engine, by docker_host
+    - _asset_volumes
     - _certificate_wait
     - _cis_checks
     - _container_save
@@ -172,6 +173,8 @@ plugin_routing:
     _project_owners:
       action_plugin: monsterstack.swarm._print_failure
     _stack_hold:
+      action_plugin: monsterstack.swarm._print_failure
+    _asset_volumes:
       action_plugin: monsterstack.swarm._print_failure
     _mount_points:
       action_plugin: monsterstack.swarm._print_failure

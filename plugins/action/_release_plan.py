@@ -32,7 +32,7 @@ from ..module_utils.release.plan import (
     lint_options,
 )
 from ..module_utils.release.stage_call import StageCall
-from ..module_utils.stackfile import command_jobs, objects
+from ..module_utils.stackfile import assets, command_jobs, objects
 from ..module_utils.stackfile.compose_values import ComposeError
 from ..module_utils.stackfile.private_ports import declaring_text
 from ..plugin_utils._compat import controller_pid
@@ -132,7 +132,7 @@ class ActionModule(StackAction):
         if config.recorded:
             return ""
         text = command_jobs.added_to_text(self._render(request), self._inputs.config.commands)
-        return declaring_text(text, config.public_ports)
+        return assets.declaring_text(declaring_text(text, config.public_ports), config.assets)
 
     def _render(self, request: ReleaseRequest) -> str:
         config = self._inputs.config

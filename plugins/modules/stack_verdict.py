@@ -383,6 +383,7 @@ def main() -> None:
             if routes:
                 browser = Browser(engine, params["routes"]["ca"], params["routes"]["ports"])
                 routes.browse(exits.enter_context(closing(browser)), keep)
+                routes.find_lost_files(keep)
     except (EngineError, LockLostError) as error:
         module.fail_json(msg=f"no verdict on the stack {watch.stack}: {error}")
     returned = report.to_json() | ({"routes": list(map(encode, routes.results))} if routes else {})

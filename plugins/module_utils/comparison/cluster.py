@@ -52,6 +52,7 @@ from ..release.comparison import Comparison
 from ..release.services import with_ended_workers
 from ..rollout import spread, timing, verdict
 from ..stackfile import (
+    assets,
     compose,
     dialect,
     gate,
@@ -64,7 +65,7 @@ from ..stackfile import (
 from ..stackfile.gate import Consent, Gate, Privacy
 from ..stackfile.schedule import is_cronjob
 from ..volumes import image_volumes
-from . import mount_points
+from . import asset_exchanges, mount_points
 
 Changes = dict[str, changes.ServiceChange]
 
@@ -185,7 +186,7 @@ def read(engine: Engine, params: Mapping[str, Any], docker: str = "") -> dict[st
             view, number, params.get("secret_names"), params.get("replicas")
         )
     omitted = ["stands", "relay_nodes", "unjudged", "recorded_routes", "port_findings"]
-    omitted += ["gate_before", "mount_points"]
+    omitted += ["gate_before", "mount_points", "assets"]
     if options.compose_text is not None:
         result |= encode(_compare_text(view, Tools(engine, docker)))
         omitted += VOLUME_RESULTS if options.volumes is None else ()
@@ -274,7 +275,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     else:
         given = restarts.translated(given, [*names, *adopted])
         given = start_checks.carried_over(given, recorded)
-    isolated = _isolated(view, given, digest_of, closing.is_closed)
+    isolated = _isolated(view, assets.mounted(stack, given), digest_of, closing.is_closed)
     given = isolated.document
     if not options.restores:
         staying = [
@@ -286,6 +287,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         given = _with_image_volumes(view, given, recorded, tools)
         given = start_checks.added(view.engine, given, recorded, view.running)
         given = update_defaults.with_rollback(given, names, recorded, view.running)
+        assets.check_mounts(given)
     given = job_sources.followed(given)
     document, before = jobs.split(given, names)
     if document != written:
@@ -326,6 +328,9 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
         touched=touched,
         data_questions=questions,
         mount_points=points if points.leaving or points.added else None,
+        assets=asset_exchanges.by_node(
+            stack, document, view.records, view.running, view.snapshot.nodes
+        ),
         plan_lines=[
             *comparison.plan_lines,
             *gate.plan_lines(view.gate, document),
@@ -333,6 +338,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
             *dialect.plan_lines(given, {name: entry["action"] for name, entry in entries.items()}),
             *image_volumes.plan_lines(isolated.document, given),
             *pause_notice.lines(stack, document, entries, recorded, len(view.snapshot.nodes)),
+            *(asset_exchanges.plan_lines(document, entries) if options.pulls else ()),
             *isolated.lines,
             *port_lines,
         ],

@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..edge.route_requests import request_before
+from ..edge.page_client import request_before
 from ..engine import envelope
 from ..engine.client import Engine
 from ..engine.manager_tools import Tools

@@ -57,6 +57,7 @@ class Comparison:
     touched: list[str] = field(default_factory=list)
     data_questions: list[dict[str, Any]] = field(default_factory=list)
     mount_points: MountPoints | None = None
+    assets: dict[str, list[Any]] | None = None  # encoded AssetExchanges by node
     obstacles: dict[str, Any] = field(default_factory=dict)
     rejections: list[str] = field(default_factory=list)
     port_findings: list[dict[str, str]] = field(default_factory=list)  # the lint reports them

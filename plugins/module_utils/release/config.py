@@ -50,6 +50,7 @@ class StackConfig:
     data_folders: dict[str, str] = field(default_factory=dict)  # local paths by volume
     compose_paths: list[str] = field(default_factory=list)  # the plain stack files
     public_ports: dict[str, Any] = field(default_factory=dict)
+    assets: dict[str, str] = field(default_factory=dict)
     private: bool = False  # a site that does not run yet starts private
     consent: Consent = Consent.NONE
     outside: bool | None = None  # the services may reach outside addresses; None: as they run

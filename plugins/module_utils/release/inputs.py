@@ -399,6 +399,7 @@ def services_mentioned(definition: Definition) -> dict[str, list[str]]:
     return {
         "links": [str(link["service"]) for link in definition.links],
         "public_ports": [str(name) for name in definition.public_ports],
+        "assets": [str(name) for name in definition.assets],
         "config_folders": [str(name) for folder in folders for name in folder["services"]],
     }
 

@@ -88,6 +88,7 @@ class Prepare:
     workers: list[str] = field(default_factory=list)  # they have ended, and are started again
     backup: int = 0  # this release's number if the volumes are backed up first
     mount_points: MountPoints = field(default_factory=MountPoints)
+    assets: dict[str, list[Any]] = field(default_factory=dict)  # as in Comparison, by host
 
 
 @dataclass(frozen=True)
@@ -255,11 +256,14 @@ class _Phases:
             staged = parts[:1] if has_early_work else parts
         workers = replaced_tasks.restarted(self.comparison) if self.deploys else []
         points = (self.comparison.mount_points if self.deploys else None) or MountPoints()
+        shared = (self.comparison.assets if self.deploys else None) or {}
+        assets = {config.nodes[node]: work for node, work in shared.items() if node in config.nodes}
         return Prepare(
             workers=workers,
+            assets=assets,
             mount_points=points,
             prepares=inspect.inspects
-            or bool(self.hooks or self.holds or config.kept or workers or points.leaving)
+            or bool(self.hooks or self.holds or config.kept or workers or points.leaving or assets)
             or staged != parts
             or has_early_work,
             staged=staged,

@@ -9,6 +9,17 @@
   ansible.builtin.include_tasks: inspect.yml
   when: stack_plan.work.inspect.inspects
 
+- name: Prepare | Give the old and the new release each other's assets
+  monsterstack.swarm._asset_volumes:
+    stack: "{{ stack_plan.work.stack }}"
+    exchanges: "{{ stack_plan.work.prepare.assets[item] }}"
+    is_return: "{{ stack_plan.request.config.recorded > 0 }}"
+    logins: "{{ __every_login | default([]) }}"
+  loop: "{{ stack_plan.work.prepare.assets | list }}"
+  delegate_to: "{{ item }}"
+  vars:
+    __skip_unreachable: true
+
 - name: Prepare | Check the new passwords of databases
   ansible.builtin.include_tasks: passwords.yml
   vars:

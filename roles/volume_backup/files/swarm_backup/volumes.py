@@ -188,6 +188,8 @@ def find_volumes(
         wanted = stack or name in include or ((users or name in seen) and matches(name, include))
         if not wanted or ANONYMOUS.fullmatch(name) or options.get("type") == "tmpfs":
             continue
+        if "monsterstack.swarm.assets" in (volume.get("Labels") or {}):  # a copy from an image
+            continue
         running = [(one, mount) for one, mount in users if one["State"] == "running"]
         bound, mounted = bound_path(options), needs_task(volume["Driver"], options)
         if mounted and not running:
