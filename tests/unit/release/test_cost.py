@@ -71,12 +71,12 @@ KILOBYTES = {
     "_host_info": 245,  # 75 are the scan of containers, and 4 spare a call by choosing the images
     "_stack_lock": 50,
     "_image_info": 41,
-    # These two and stack_verdict request the routes, which only a manager reaches.
-    "_release_plan": 199,
-    "_release_begin": 378,  # it also locks and builds
+    # These two and stack_verdict request the routes and read their links, which only a manager reaches.
+    "_release_plan": 208,
+    "_release_begin": 388,  # it also locks and builds
     "_release_act": 116,
-    "stack_verdict": 335,  # 60 read pages and variables, whose text must not leave the manager
-    "_release_finish": 263,  # it migrates and adds records; 60 spare the clean-up its own call
+    "stack_verdict": 349,  # 70 read pages and variables, whose text must not leave the manager
+    "_release_finish": 265,  # it migrates and adds records; 60 spare the clean-up its own call
     "_registry_expire": 74,
     "_stack_absent": 112,
 }
