@@ -5,4 +5,4 @@
   vars:
     __skip_unreachable: true
   register: __postgres_status
-  when: __has_postgres
+  when: __runs_postgres

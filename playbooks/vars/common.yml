@@ -36,7 +36,7 @@ __probe: "{{ __endpoint.probe }}"
 # What the status reads on a node. `monsterstack status` caches these values, and needs no playbook then.
 __status_ca: "{{ lookup('monsterstack.swarm._edge_trust') }}"
 __has_backups: "{{ volume_backup_repository | default('', true) | length > 0 }}"
-__has_postgres: "{{ node_labels.postgres | default('') | string | lower == 'true' }}"
+__runs_postgres: "{{ node_labels.postgres | default('') | string | lower == 'true' }}"
 __has_updates: "{{ docker_engine_security_updates | default('unmanaged') != 'unmanaged' }}"
 
 # Secret values are never stored. Reading one may create it, so only a task that needs it does.

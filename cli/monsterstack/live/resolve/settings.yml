@@ -16,6 +16,6 @@
         advertised: "{{ swarm_advertise_address | default('') }}"
         python: "{{ ansible_python_interpreter | default(lookup('ansible.builtin.config', 'INTERPRETER_PYTHON')) }}"
         status: >-
-          {{ {'ca': __status_ca, 'has_backups': __has_backups, 'has_postgres': __has_postgres, 'has_updates': __has_updates,
+          {{ {'ca': __status_ca, 'has_backups': __has_backups, 'has_postgres': __runs_postgres, 'has_updates': __has_updates,
               'ca_file': credentials_folder ~ '/edge_ca.pem'}
              if lookup('ansible.builtin.env', 'MONSTERSTACK_WITH_STATUS') else {} }}
