@@ -125,6 +125,8 @@ def test_a_rollback_by_the_long_way_writes_the_same_record(site):
     short = site.record(site.recorded()[-1])
     site.succeed("deploy", "--values-only")
     site.responds_as("c")
+    # A rollback keeps the vault's revision, which that release has raised.
+    short["revision"] = site.record(site.recorded()[-1])["revision"]
     leave_lock(site)
     run = site.succeed("rollback", "1")
     assert (SHORT_WAY in run.everything, run.lost) == (False, 0), run.everything
