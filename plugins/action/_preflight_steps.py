@@ -113,7 +113,8 @@ class ActionModule(ActionBase):
     def _values(self) -> None:
         """Store the values of `monsterstack env set --deploy`, before anything reads them."""
         if given_socket() is not None and self._call(_env_files)["ends_run"]:
-            raise RejectedError(printing.refuse(self, "Nothing was released."))
+            said = rejections("command-line", ["--deploy has released nothing."])
+            raise RejectedError(printing.refuse(self, said))
 
     def _inputs(self) -> None:
         stacks, unanswered = env_choice.settled(self._display, self._context)

@@ -460,7 +460,7 @@ def spread(
     def end(**result: Any) -> None:
         raise EndedError(**result)
 
-    params = {"stack": "s", "services": services, "timeout": 10, "lock_owner": None}
+    params = {"stack": "s", "services": services, "timeout": 10, "lock_owner": None, "watch": True}
     module: Any = SimpleNamespace(params=params, check_mode=check_mode, exit_json=end)
     engine: Any = swarm
     with pytest.raises(EndedError) as ended:

@@ -129,6 +129,7 @@ def test_the_result_document_has_the_run_its_releases_and_its_probes() -> None:
                 "restores": None,
                 "routes": [],
                 "private": False,
+                "watched": True,
             }
         ],
         "probes": [
