@@ -559,7 +559,7 @@ def test_a_restart_that_fails_leaves_the_services_after_it_alone(swarm: FakeSwar
     swarm.add_service("s_page", "w1")
     swarm.add_service("s_redis", "w1")
     swarm.services["s_page"]["UpdateStatus"] = {"State": "paused", "Message": "update paused"}
-    params = {"stack": "s", "services": None, "timeout": 1, "lock_owner": None}
+    params = {"stack": "s", "services": None, "timeout": 1, "lock_owner": None, "watch": True}
     module: Any = SimpleNamespace(params=params, check_mode=False)
     engine: Any = swarm
     with pytest.raises(services.ServiceError, match=r"page: paused.* were left alone"):

@@ -71,7 +71,7 @@ KILOBYTES = {
     "_host_info": 245,  # 75 are the scan of containers, and 4 spare a call by choosing the images
     "_stack_lock": 50,
     "_image_info": 41,
-    # These two and stack_verdict request the routes and read their links, which only a manager reaches.
+    # These two and stack_verdict read the routes' pages, which only a manager reaches.
     "_release_plan": 208,
     "_release_begin": 388,  # it also locks and builds
     "_release_act": 116,
