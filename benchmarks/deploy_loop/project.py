@@ -88,8 +88,6 @@ class Project:
             (variables / name).symlink_to((cluster().inventory / "group_vars/all" / name).resolve())
         self.merge(VARIABLES, {"credentials_dir": str(cluster().credentials)})
         if is_guest:
-            definition = self.folder / "stacks" / self.folder.name / "definition.yml"
-            definition.write_text(definition.read_text().replace("private: true", "private: false"))
             self._saved.write_text(self._swarm())
 
 
