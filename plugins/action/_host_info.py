@@ -64,6 +64,8 @@ class ActionModule(Skipping):
         args = {**self._task.args, "cloud_init_within": wait, "envelope_key": key}
         if args.get("for_release"):
             args |= self._release_options(task_vars or {})
+        if (args.get("for_release") or args.get("releases")) and node_cache.environment(self):
+            args["cache"] = {node_cache.FOLDER: node_cache.SOURCE}
         before = time.time()
         result: dict[str, Any] = self._execute_module(module_args=args, task_vars=task_vars)
         result["controller_before"] = before

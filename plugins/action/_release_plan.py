@@ -318,8 +318,6 @@ class ActionModule(StackAction):
         config = request.config
         names = {"secret": request.secret_names, "config": request.config_names}
         call = StageCall(config.name, config.encryption, names)
-        if node_cache.environment(self):
-            call.cache = {node_cache.FOLDER: node_cache.SOURCE}
         if OBJECTS in parts:
             call.networks, call.contents = config.networks, self._contents(request)
         if FILES in parts:

@@ -9,7 +9,8 @@ module: _host_info
 short_description: "[PRIVATE] Everything a Swarm playbook must know of a host, in one call"
 description:
   - Reads the operating system, resources, addresses, open ports, the Docker Engine and the Swarm.
-  - Needs nothing but Python on the host. Works before Docker is installed. Never changes anything.
+  - Needs nothing but Python on the host. Works before Docker is installed.
+  - Changes nothing but the O(cache).
   - An action plugin of the same name adds the controller's clock, which shows a clock skew.
     It also computes the facts about stacks from a manager's responses.
 extends_documentation_fragment:
@@ -36,6 +37,12 @@ options:
     type: list
     elements: str
     default: []
+  cache:
+    description:
+      - The bytecode cache's startup file by its folder, which a node of a swarm gets for its
+        next calls. Filled in by the action plugin.
+    type: dict
+    default: {}
   member_within:
     description:
       - Wait up to so many seconds until the engine is a node of a swarm, as after a reboot.
@@ -92,7 +99,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.backup import node_program
-from ..module_utils.engine import commands, envelope, host, host_parsers
+from ..module_utils.engine import commands, envelope, host, host_parsers, startup_file
 from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
 from ..module_utils.engine.sockets import parse_sockets
 from ..module_utils.engine.waiting import wait_until
@@ -311,6 +318,7 @@ def main() -> None:
             "releases": {"type": "list", "elements": "str", "default": []},
             "for_release": {"type": "bool", "default": False},
             "builds": {"type": "list", "elements": "str", "default": []},
+            "cache": {"type": "dict", "default": {}},
             "member_within": {"type": "int", "default": 0},
             "cloud_init_within": {"type": "int", "default": 0},
             "scan_within": {"type": "float", "default": 0},
@@ -329,6 +337,9 @@ def main() -> None:
         if not module.params["envelope_key"]:
             module.fail_json(msg="host_info needs its action plugin, which was not found.")
         engine["recording"] = envelope.seal(engine["recording"], module.params["envelope_key"])
+    if engine.get("swarm", {}).get("state") == "active" and not module.check_mode:
+        for folder, source in module.params["cache"].items():
+            startup_file.install(Path(folder), source)
     owners = processes_by_socket()
     ip = module.get_bin_path("ip", opt_dirs=["/usr/sbin", "/sbin"])
     rc, addresses, _err = commands.run([ip, "-j", "addr"]) if ip else (1, "", "")

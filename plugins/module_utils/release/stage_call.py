@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ..engine import private_files, startup_file
+from ..engine import private_files
 from ..engine.client import Engine
 from . import staging
 
@@ -23,7 +23,6 @@ class StageCall:
     networks: list[str] = field(default_factory=list)
     contents: dict[str, dict[str, Any]] = field(default_factory=dict, repr=False)
     files: dict[str, str] = field(default_factory=dict, repr=False)  # texts by path
-    cache: dict[str, str] = field(default_factory=dict, repr=False)  # startup files by folder
 
     @property
     def has_work(self) -> bool:
@@ -49,6 +48,4 @@ class StageCall:
             if contents:
                 done += staging.create_objects(engine, self.stack, kind, self.names[kind], contents)
         done += [private_files.ensure(Path(path), text) for path, text in self.files.items()]
-        for folder, source in self.cache.items():
-            startup_file.install(Path(folder), source)
         return any(done)

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Let the modules of a release run from bytecode that the manager keeps.
+"""Let the modules of a release run from bytecode that each node keeps.
 
-A release copies bytecode.py to the manager, into a folder that is named by the file's hash. Python
-loads it from PYTHONPATH when it starts. Without that folder, a module runs as usual.
+A release's facts copy bytecode.py to each node, into a folder that is named by the file's hash.
+Python loads it from PYTHONPATH when it starts. Without that folder, a module runs as usual.
 """
 
 import hashlib
