@@ -7,6 +7,7 @@ controller_cache.py uses this file on the controller. node_cache.py copies it to
 `usercustomize.py`, so it imports only the standard library.
 """
 
+import _imp
 import gc
 import hashlib
 import marshal
@@ -36,10 +37,11 @@ class Cache:
 
     def code(self, source: bytes, filename: str) -> CodeType:
         """Return the code of a Python file. Raises SyntaxError."""
-        code = self.get(
+        code: CodeType = self.get(
             "code", source, lambda: compile(source, filename, "exec", dont_inherit=True)
         )
-        return _relocated(code, filename)
+        _imp._fix_co_filename(code, filename)  # as importlib does for a moved .pyc file
+        return code
 
     def get(self, kind: str, source: bytes, compute: Callable[[], Any]) -> Any:
         """Return the result of `compute`, which must depend only on `kind` and `source`."""
@@ -79,16 +81,6 @@ class Cache:
 
 def _checksum(data: bytes) -> bytes:
     return zlib.crc32(data).to_bytes(4, "big")
-
-
-def _relocated(code: CodeType, filename: str) -> CodeType:
-    """Return the code with the path that its source has now."""
-    if code.co_filename == filename:
-        return code
-    constants = tuple(
-        _relocated(one, filename) if isinstance(one, CodeType) else one for one in code.co_consts
-    )
-    return code.replace(co_filename=filename, co_consts=constants)
 
 
 def cache_modules(cache: Cache) -> None:
