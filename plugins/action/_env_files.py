@@ -46,6 +46,7 @@ class ActionModule(ControllerAction):
     """Runs on the controller."""
 
     spec = SPEC
+    _deploys = False  # this run goes on to release the values
 
     def work(self, _args: dict[str, Any], variables: dict[str, Any]) -> dict[str, Any]:
         if (descriptor := given_socket()) is None:

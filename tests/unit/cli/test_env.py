@@ -307,8 +307,7 @@ def test_a_new_staging_is_rejected_until_it_shares_only_what_is_declared(tmp_pat
 )
 def test_a_value_that_cannot_be_released_stays_saved(tmp_path, pair, reason):
     project(tmp_path, image="web:${VERSION:-1}")
-    no_ssh = ("-e", "ansible_ssh_executable=false")
-    done = attempt(tmp_path, "env", "set", pair, "--deploy", *no_ssh)
+    done = attempt(tmp_path, "env", "set", pair, "--deploy", ANSIBLE_SSH_EXECUTABLE="false")
     assert done.returncode != 0
     assert ("stays saved" in done.stdout, reason in done.stdout) == (True, True), done.stdout
     assert pair.partition("=")[2] in run(tmp_path, "env", "list", "--show-values")

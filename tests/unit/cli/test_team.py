@@ -92,7 +92,7 @@ def test_the_manual_lets_a_colleague_read_the_values_until_he_leaves(ann, tmp_pa
     shutil.copy(ann / ".vault-password", tmp_path / "vault-password")
     assert "API_KEY" in team_manual.follow(team_manual.CLONE, tmp_path, URL=ann)
     ben = tmp_path / "shop"
-    offline = [*team_manual.NEW_PASSWORD, team_manual.NEW_SECRET[0]]
+    offline = [*team_manual.NEW_PASSWORD, team_manual.NEW_SECRET[0].removesuffix(" --deploy")]
     team_manual.follow(offline, ann, typed="after-ben")
     assert (ann / ".vault-password").stat().st_mode & 0o077 == 0
     commit(ann, "Change the vault password")
