@@ -40,7 +40,8 @@ class Cache:
         code: CodeType = self.get(
             "code", source, lambda: compile(source, filename, "exec", dont_inherit=True)
         )
-        _imp._fix_co_filename(code, filename)  # as importlib does for a moved .pyc file
+        # importlib does the same for a .pyc file that was moved.
+        _imp._fix_co_filename(code, filename)  # type: ignore[attr-defined]
         return code
 
     def get(self, kind: str, source: bytes, compute: Callable[[], Any]) -> Any:

@@ -56,7 +56,7 @@ def _run_steps(steps: Callable[[], list[Result]], stage: StageCall, engine: Engi
     if results[-1].get("failed"):
         return {**done, "failed": True, "msg": "A step before the deployment has failed."}
     try:
-        replace(stage, networks=[], contents={}, cache={}).run(engine)
+        replace(stage, networks=[], contents={}).run(engine)
     except OSError as error:
         return {**done, **_failure(stage.stack, error)}
     return done
