@@ -7,7 +7,8 @@
   hosts: managers:~(managers|workers)$
   become: true
   gather_facts: false
-  vars_files: ["{{ lookup('ansible.builtin.env', 'MONSTERSTACK_VARIABLES') }}"]
+  # The command names this file. A syntax check takes the one of the checkout.
+  vars_files: ["{{ lookup('ansible.builtin.env', 'MONSTERSTACK_VARIABLES', default='../../../../playbooks/vars/common.yml') }}"]
   tasks:
     - name: Send the settings to the command
       connection_settings:
