@@ -27,20 +27,18 @@ PLAIN_VALUE = re.compile(r"[\w.,:/@+-]+", re.ASCII)
 
 def run(request: Request, project: Project) -> NoReturn:
     """Become ansible-playbook, which then owns the terminal, the signals and the exit code."""
-    program = find_program()
-    arguments, settings = _arguments(request, project), _settings(request, project)
+    command, environment = invocation(request, project)
     if request.verbosity:
         extras = request.access.values("-e")
-        shown = [without_secret(word) if word in extras else word for word in arguments]
+        shown = [without_secret(word) if word in extras else word for word in command[1:]]
         line = [] if project.root == Path.cwd() else ["cd", shlex.quote(str(project.root)), "&&"]
         click.echo(" ".join([*line, PLAYBOOK_PROGRAM, shlex.join(shown)]), err=True)
     os.chdir(project.root)
-    command = [program, *arguments]
     if request.command.playbook == "site.yml" and request.dry_run and not request.tags:
         sys.exit(
             dry_apply.run(command, lambda passed: os.environ | _settings(request, project, passed))
         )
-    os.execve(command[0], command, {**os.environ, **settings})
+    os.execve(command[0], command, environment)
 
 
 def invocation(request: Request, project: Project) -> tuple[list[str], dict[str, str]]:

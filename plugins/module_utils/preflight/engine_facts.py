@@ -169,7 +169,7 @@ def _read_images(
     if not recording:
         return image_store.list_images(engine)
     recorded, wanted = RecordedEngine(recording["responses"], recording["now"]), []
-    # Another run may be recording other images.
+    # A run that holds a lock may add a record, whose images this list would lack.
     if recorded.get("/configs", filters={"label": [LOCK_LABEL]}):
         return image_store.list_images(engine)
     for stack in recording["stacks"]:

@@ -11,7 +11,7 @@ from ..engine.client import Engine
 from ..model.references import REFERENCE, familiar, parse_reference
 from ..records.stored import Record
 
-# A full list also finds the old images that a container held when their release was forgotten.
+# Every so many releases list all images, so that the clean-up finds those that it had to leave.
 LIST_EVERY = 10
 
 

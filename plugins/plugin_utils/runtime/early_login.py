@@ -38,7 +38,7 @@ def _login_file(node: str) -> Path:
 def start(action: ActionBase, nodes: Iterable[str]) -> None:
     """Start the logins, and return at once."""
     for node in nodes:
-        # Preflight explains invalid connection settings.
+        # A node with invalid connection settings gets no login here. Preflight reports them later.
         with suppress(AnsibleError, OSError, ValueError):
             if command := _compat.shared_ssh_command(action, node):
                 _log_in(node, command)
