@@ -22,7 +22,6 @@ options:
     default: true
 """
 
-import sys
 from collections.abc import Mapping
 from typing import Any
 
@@ -63,7 +62,7 @@ class LookupModule(LookupBase):
         except AnsibleOptionsError as problem:
             # Ansible would show a line of this playbook as the error's place.
             self._display.error(problem.message)
-            sys.exit(PARSER_ERROR)
+            raise SystemExit(PARSER_ERROR) from None
         if options.get("preload", True):
             load_once()
         return ["all:localhost" if _compat.cli_option("subset") else "localhost"]

@@ -9,7 +9,7 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
@@ -37,7 +37,7 @@ class Hashes:
     files: str | None = None
     builds: str | None = None
 
-    def fit(self, other: Hashes) -> bool:
+    def fit(self, other: Self) -> bool:
         """Whether `other` has the parts that are known here."""
         return self.files in (None, "", other.files) and self.builds in (None, "", other.builds)
 
@@ -141,7 +141,8 @@ class RecordedSources:
         """Check these commits out for the time of the block. Raises GitError and OSError."""
         folder = Path(self._folder).parent.resolve() / Path(self._folder).name
         with ExitStack() as stack:
-            roots = {one: stack.enter_context(git.worktree(folder, one)) for one in {files, builds}}
+            commits = dict.fromkeys((files, builds))
+            roots = {one: stack.enter_context(git.worktree(folder, one)) for one in commits}
             root, copied = roots[files], []
             if not os.path.isdir(f"{root}{folder}"):
                 raise FileNotFoundError(f"it has no folder {os.path.relpath(folder)}")

@@ -52,7 +52,7 @@ def run(
         errors="replace",
     ) as process:
         # A pipe keeps the passwords out of the process list, the environment and the disk.
-        with cast("TextIO", process.stdin) as pipe:
+        with cast(TextIO, process.stdin) as pipe:
             json.dump(_compat.run_passwords(), pipe)
         for line in process.stdout or ():
             if not _RECAP.match(line):

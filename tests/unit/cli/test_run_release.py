@@ -31,10 +31,10 @@ def record(number, verdict="converged", job=None, web=None, **more):
     return {"number": number, "verdict": verdict, **known, **more}
 
 
-def container(records, live, name="migrate", number=2, objects=NO_OBJECTS):
+def container(records, live, name="migrate", number=2, objects=None):
     spec = {"ContainerSpec": {"Env": [f"{key}={value}" for key, value in live.items()]}}
     history = History("shop", records[::-1], {"web": {"Spec": {"TaskTemplate": spec}}})
-    return history.task(name, number, objects)["ContainerSpec"]
+    return history.task(name, number, objects or NO_OBJECTS)["ContainerSpec"]
 
 
 OLD, NEW = {"URL": "old"}, {"URL": "new"}

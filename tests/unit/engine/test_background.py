@@ -30,7 +30,7 @@ def test_the_work_holds_its_lock_and_its_failure_is_reported_once(tmp_path, monk
         assert not is_idle()
         opened.write("the disk: it is full")
     assert wait_until(is_idle, 60, 0.05)
-    (problem,) = problems.of_background("m1", background.failed_subjects()).problems.values()
-    assert problem.title == "m1: the clean-up after a release failed"
+    found = problems.of_background("m1", background.failed_subjects()).problems.values()
+    assert [problem.title for problem in found] == ["m1: the clean-up after a release failed"]
     line = "The clean-up after an earlier release has failed: the disk: it is full"
     assert (background.take_failures(), background.take_failures()) == ([line], [])

@@ -59,9 +59,9 @@ DOCUMENT = {
 }
 
 
-def text_of(written=WRITTEN, document=DOCUMENT):
-    inputs = stack_inputs("shop", Definition.of(written), {}, Asked())
-    text = complete_stack(document, routes=routes.labels_of("shop", ROUTES), as_text=True)
+def text_of(written=None):
+    inputs = stack_inputs("shop", Definition.of(written or WRITTEN), {}, Asked())
+    text = complete_stack(DOCUMENT, routes=routes.labels_of("shop", ROUTES), as_text=True)
     return command_jobs.added_to_text(text, inputs.commands)
 
 

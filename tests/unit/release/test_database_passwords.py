@@ -94,7 +94,7 @@ module.exit_json(verdict="changed" if is_set else VERDICT, failed=not VERDICT, m
 STEPS = ("node checked", "node changed", "node undone", "node ended", "docker_stack", DEPLOY)
 
 
-def released(tmp_path, monkeypatch, verdict, document=NEW, answers=None, consents=False):
+def released(tmp_path, monkeypatch, verdict, document=None, answers=None, consents=False):
     def staged(folder, rows):
         stage = Stage(folder, rows, {"_database_password": NODE.replace("VERDICT", repr(verdict))})
         with (stage.swarm / "plugins/action/_release_plan.py").open("a") as file:
@@ -107,7 +107,7 @@ def released(tmp_path, monkeypatch, verdict, document=NEW, answers=None, consent
     monkeypatch.setattr(
         test_role, "role", lambda name, **given: [role(name, **given)[0] | defaults]
     )
-    plan = {"compose": document}
+    plan = {"compose": document or NEW}
     done = test_role.released(tmp_path, answers, plan=plan, stack_nodes={"one": "m1"})
     assert SECRET not in done.output
     return done, [name.removeprefix("node ") for name in done.order(*STEPS)]

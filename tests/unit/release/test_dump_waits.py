@@ -87,7 +87,7 @@ def test_a_node_with_an_earlier_backup_program_fails_no_release(monkeypatch, ser
     module = SimpleNamespace(
         params={"stack": "shop", "services": services},
         exit_json=lambda **result: results.append(result),
-        fail_json=lambda msg: pytest.fail(msg),
+        fail_json=lambda **result: pytest.fail(result["msg"]),
     )
     monkeypatch.setattr(_dump_hold, "AnsibleModule", lambda **_options: module)
     monkeypatch.setattr(_dump_hold.progress, "event", events.append)

@@ -44,6 +44,6 @@ def test_a_rollback_leads_to_the_release_that_swarm_returned_to_and_is_recorded(
 
 
 def test_the_receivers_hear_of_it_at_once(swarm):
-    (problem,) = problems.of_releases(swarm["configs"]).problems.values()
-    assert problem.title == "shop: release 2 (2) was not watched, and Swarm has rolled it back"
-    assert problem.patience == 0
+    found = problems.of_releases(swarm["configs"]).problems.values()
+    title = "shop: release 2 (2) was not watched, and Swarm has rolled it back"
+    assert [(problem.title, problem.patience) for problem in found] == [(title, 0)]

@@ -13,7 +13,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.stackfile impor
 )
 
 GROUPS = {"groups": {"all": ["m1"], "managers": ["m1"], "workers": []}}
-SECRET = [("default", VaultSecret(b"open-sesame"))]
+SECRET = (("default", VaultSecret(b"open-sesame")),)
 BROKEN = {
     "a no-break space": ("a:\xa01\nb: 2\n".encode(), "line 1: there is a no-break space"),
     "a fence": (b"a: 1\n```\n", "line 2: ``` is a fence"),

@@ -3,6 +3,7 @@
 import time
 from datetime import UTC, datetime
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from cryptography import x509
@@ -67,14 +68,10 @@ def test_the_edges_certificate_is_read_every_ten_minutes_until_a_valid_one_ends_
         (dates(89), [f"Resolved: {title}"]),
         (dates(-1, error="certificate has expired"), [title]),
     ]:
-        asked = []
-
-        def shown(_address, host, served=served, asked=asked):
-            asked.append(host)
-            return served
-
+        shown = Mock(return_value=served)
         monkeypatch.setattr(program.served_certificates, "shown", shown)
-        assert (cluster.watch(10), asked) == (expected, ["shop.test"] * 2)
+        assert cluster.watch(10) == expected
+        assert [call.args[1] for call in shown.call_args_list] == ["shop.test"] * 2
 
 
 def test_only_a_registry_in_use_is_reported_with_its_ca(cluster, monkeypatch):
