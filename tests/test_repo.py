@@ -765,6 +765,6 @@ def test_guides_examples_and_stacks_use_only_the_listed_plugins() -> None:
         for path in FILES
         if path.parts[0] in ("README.md", "docs", "examples", "inventory", "stacks")
         for as_playbook, name in reference.findall(text_of(path))
-        if name in unlisted and not as_playbook
+        if (name in unlisted or name.startswith("_")) and not as_playbook
     ]
     assert not used

@@ -4,6 +4,7 @@ import re
 
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.filter._private import FilterModule
 from tests.unit.playing import PROJECT
 
 KINDS = ("modules", "action", "filter", "lookup")
@@ -26,7 +27,8 @@ def test_every_plugin_has_a_caller():
         else:
             used.update(names - {path.stem} if path.parent.name in KINDS else names)
     plugins = {path.stem for kind in KINDS for path in (PROJECT / "plugins" / kind).glob("*.py")}
-    assert plugins - used - {"__init__"} == set()
+    plugins = plugins - {"__init__", "_private"} | set(FilterModule().filters())
+    assert plugins - used == set()
 
 
 def test_every_plugin_that_the_manual_does_not_show_is_private():
@@ -35,6 +37,10 @@ def test_every_plugin_that_the_manual_does_not_show_is_private():
         for path in (PROJECT / "plugins" / kind).glob("*.py"):
             marks = (path.stem.startswith("_"), "[PRIVATE]" in path.read_text())
             assert marks == (path.stem not in shown,) * 2, path
+
+
+def test_the_names_of_private_filters_start_with_an_underscore():
+    assert [name for name in FilterModule().filters() if not name.startswith("_")] == []
 
 
 def test_every_routed_module_exists():

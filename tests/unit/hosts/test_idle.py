@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.filter._engine_plan import engine_plan
+from ansible_collections.monsterstack.swarm.plugins.filter._private import engine_plan
 from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import idle
 from tests.unit.machines import machine
 

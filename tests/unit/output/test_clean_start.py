@@ -9,7 +9,7 @@ import sys
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.filter._certificate_info import certificate_info
+from ansible_collections.monsterstack.swarm.plugins.filter._private import certificate_info
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
 from tests.unit.playing import PROJECT, ansible_playbook
 
