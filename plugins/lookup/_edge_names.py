@@ -5,16 +5,16 @@ DOCUMENTATION = r"""
 name: _edge_names
 short_description: "[PRIVATE] What the edge needs for the host names of a release"
 description:
-  - Returns one value for each property. Some have secret values.
+  - Returns one value for each part. Some have secret values.
 options:
   _terms:
-    description: Names of properties of C(EdgeNames) in C(plugin_utils/edge/names.py).
+    description: Keys of C(PARTS).
     type: list
     elements: str
     required: true
 """
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -23,6 +23,15 @@ from ansible.plugins.lookup import LookupBase
 from ..module_utils.edge.certificates import CertificateError
 from ..plugin_utils.edge.names import EdgeNames
 from ..plugin_utils.preflight.context import Context
+
+PARTS: dict[str, Callable[[EdgeNames], object]] = {
+    "first_orders": lambda names: names.first_orders,
+    "kept_secrets": lambda names: names.kept_secrets,
+    "lint_rules": lambda names: names.lint_rules,
+    "ordered": lambda names: names.ordered,
+    "secrets": lambda names: names.secrets,
+    "urls": lambda names: names.urls,
+}
 
 
 class LookupModule(LookupBase):
@@ -33,6 +42,6 @@ class LookupModule(LookupBase):
     ) -> list[Any]:
         names = EdgeNames(Context(self._loader, self._templar, variables or {}))
         try:
-            return [getattr(names, term) for term in terms]
+            return [PARTS[term](names) for term in terms]
         except CertificateError as problem:
             raise AnsibleError(f"edge_certificates: {problem}.") from problem

@@ -52,8 +52,13 @@ class LookupModule(LookupBase):
             return [{}]
         stack = {"name": name, "folder": folder, "file": self.get_option("file") or ""}
         plain = read_stack(self._loader, self._templar, stack, self.get_option("tag"))
-        keys = ("document", "secrets", "configs", "build_secrets", "data_folders")
-        result = {key: getattr(plain.read, key) for key in keys}
+        result: dict[str, Any] = {
+            "document": plain.read.document,
+            "secrets": plain.read.secrets,
+            "configs": plain.read.configs,
+            "build_secrets": plain.read.build_secrets,
+            "data_folders": plain.read.data_folders,
+        }
         if plain.trace:
             names_used, outside = plain.trace()
             stored, document = stored_files(self._templar, stack), plain.read.document

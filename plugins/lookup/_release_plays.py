@@ -8,20 +8,34 @@ description:
   - Reads the groups that preflight has filled, and the results of the releases.
 options:
   _terms:
-    description: Names of properties of C(ReleasePlays).
+    description: Keys of C(PARTS).
     type: list
     elements: str
     required: true
 """
 
 import os
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible import constants
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils.release.plays import ReleasePlays
+
+PARTS: dict[str, Callable[[ReleasePlays], object]] = {
+    "clean_up_hosts": lambda plays: plays.clean_up_hosts,
+    "clean_ups": lambda plays: plays.clean_ups,
+    "link_hosts": lambda plays: plays.link_hosts,
+    "private_sites": lambda plays: plays.private_sites,
+    "receivers": lambda plays: plays.receivers,
+    "serial": lambda plays: plays.serial,
+    "stack_hosts": lambda plays: plays.stack_hosts,
+    "standby_hosts": lambda plays: plays.standby_hosts,
+    "standby_images": lambda plays: plays.standby_images,
+    "strategy": lambda plays: plays.strategy,
+    "timer_hosts": lambda plays: plays.timer_hosts,
+}
 
 
 class LookupModule(LookupBase):
@@ -40,4 +54,4 @@ class LookupModule(LookupBase):
             # Ansible selects a play's hosts in its own process, which has the user's terminal.
             in_terminal=os.isatty(0) and os.isatty(1) and "CI" not in os.environ,
         )
-        return [getattr(plays, term) for term in terms]
+        return [PARTS[term](plays) for term in terms]

@@ -37,17 +37,21 @@ _raw:
   elements: str
 """
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils.edge.certificates import CertificateError
+from ..module_utils.edge.certificates import CertificateError, RouteNames
 from ..plugin_utils.edge.names import EdgeNames
 from ..plugin_utils.preflight.context import Context
 
-KINDS = ("all", "ordered", "signed")
+KINDS: dict[str, Callable[[RouteNames], list[str]]] = {
+    "all": lambda names: names.all,
+    "ordered": lambda names: names.ordered,
+    "signed": lambda names: names.signed,
+}
 
 
 class LookupModule(LookupBase):
@@ -62,4 +66,4 @@ class LookupModule(LookupBase):
             names = EdgeNames(Context(self._loader, self._templar, variables or {})).route_names()
         except CertificateError as problem:
             raise AnsibleError(f"edge_certificates: {problem}.") from problem
-        return [name for term in terms for name in getattr(names, term)]
+        return [name for term in terms for name in KINDS[term](names)]

@@ -2,9 +2,15 @@
 
 import re
 
+import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.filter._private import FilterModule
+from ansible_collections.monsterstack.swarm.plugins.lookup import (
+    _context,
+    _edge_names,
+    _release_plays,
+)
 from tests.unit.playing import PROJECT
 
 KINDS = ("modules", "action", "filter", "lookup")
@@ -41,6 +47,18 @@ def test_every_plugin_that_the_manual_does_not_show_is_private():
 
 def test_the_names_of_private_filters_start_with_an_underscore():
     assert [name for name in FilterModule().filters() if not name.startswith("_")] == []
+
+
+@pytest.mark.parametrize("lookup", [_context, _edge_names, _release_plays])
+def test_a_lookup_has_every_part_that_a_task_reads(lookup):
+    name = lookup.__name__.rpartition(".")[2]
+    files = [
+        path for folder in ("playbooks", "roles") for path in (PROJECT / folder).rglob("*.yml")
+    ]
+    call = re.compile(rf"swarm\.{name}',\s+'(\w+)'")
+    parts = {part for path in files for part in call.findall(path.read_text())}
+    assert parts
+    assert parts <= set(lookup.PARTS)
 
 
 def test_every_routed_module_exists():
