@@ -26,11 +26,13 @@ from ..module_utils.rollout.route_verdict import DEBUG_RULE
 from ..module_utils.stackfile import private_ports
 from ..plugin_utils import _compat
 from ..plugin_utils.images import controller_secrets
+from ..plugin_utils.output.advice import as_typed
+from ..plugin_utils.preflight import validation, work_plan
 from ..plugin_utils.preflight.context import Context
 from ..plugin_utils.preflight.protections import Protections
 from ..plugin_utils.runtime.vocabulary import COLLECTION
 from ..plugin_utils.stackfile.selection import content_of, read_all, stack_pins
-from . import _cluster_plan, _preflight, _preflight_steps, _work_plan
+from . import _cluster_plan, _preflight_steps
 from ._command_line import REGISTRY_VARIABLES
 
 # The inputs of preflight in site.yml that decide what it checks.
@@ -52,7 +54,7 @@ IN_A_STACK = ("service ", "network ", "secret ", "config ")
 SPEC: dict[str, Any] = {}
 
 
-class ActionModule(_preflight_steps.ActionModule, _work_plan.ActionModule):
+class ActionModule(_preflight_steps.ActionModule):
     """Runs the steps of site.yml's preflight, and collects what they would print or reject."""
 
     def run(
@@ -118,15 +120,19 @@ class ActionModule(_preflight_steps.ActionModule, _work_plan.ActionModule):
     def _call(self, action: ModuleType, **args: Any) -> dict[str, Any]:
         if action is _cluster_plan:
             return self._cluster_plan(args)
-        if "known_variables" in args:
-            args["known_variables"] = [*args["known_variables"], *CHECKUPS]
-        self._warnings = []
-        result = super()._call(action, **{**args, "fail": False})
-        if action is _preflight:
-            self._findings += [Finding.from_json(one) for one in result["findings"]]
-        else:
-            self._note("credentials", "credentials", result["errors"], self._warnings)
-        return result
+        return super()._call(action, **args)
+
+    def _validate(self, request: validation.Request, rejects: bool = True) -> validation.Outcome:
+        del rejects
+        request = replace(request, known_variables=[*request.known_variables, *CHECKUPS])
+        outcome = validation.check(self._context, request)
+        self._findings += outcome.findings
+        return outcome
+
+    def _report_credentials(self, found: dict[str, Any], rejects: bool) -> None:
+        del rejects
+        warnings = map(as_typed, found.pop("warnings"))
+        self._note("credentials", "credentials", found["errors"], warnings)
 
     def _release_settings(self) -> None:
         """Validate the variables that options.yml checks only before a release."""
@@ -203,12 +209,12 @@ class ActionModule(_preflight_steps.ActionModule, _work_plan.ActionModule):
             if not hosts.facts(name).get("engine", {}).get("running"):
                 continue
             variables = _compat.task_variables(self._task, name) | inputs | self._variables
-            for needs in (self._needs(role, variables) for role in REJECTING):
+            for needs in (work_plan.needs_of(self, role, variables) for role in REJECTING):
                 for line in needs["refusals"]:
                     self._note(name, "node-settings", [line.removeprefix(f"{name}: ")], ())
                 kept += [name] if needs["kept"] else []
         if kept:
-            text, _stop, remedy = _work_plan.KEPT.partition(". ")
+            text, _stop, remedy = work_plan.KEPT.partition(". ")
             problem = text.format(", ".join(kept))
             self._findings.append(warning("engines", problem, remedy, "node-settings"))
 

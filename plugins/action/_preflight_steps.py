@@ -11,6 +11,7 @@ from types import ModuleType
 from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleOptionsError
+from ansible.module_utils.common.validation import check_type_int, check_type_list, check_type_path
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.backup.archive import lacking
@@ -38,11 +39,14 @@ from ..plugin_utils.env.request import given_socket
 from ..plugin_utils.output import printing
 from ..plugin_utils.output.advice import as_typed
 from ..plugin_utils.preflight import (
+    credentials_plan,
     env_choice,
     import_choice,
     recoveries,
     replacements,
     stale_clone,
+    validation,
+    work_plan,
 )
 from ..plugin_utils.preflight.context import OURS, Context, as_variable
 from ..plugin_utils.preflight.projects import Projects
@@ -53,7 +57,7 @@ from ..plugin_utils.release.import_question import CancelledError
 from ..plugin_utils.release.independence import Traits, are_independent
 from ..plugin_utils.runtime.tags import selects
 from ..plugin_utils.stackfile.selection import DefinitionError, definition_text
-from . import _cluster_plan, _credentials_plan, _env_files, _preflight, _work_plan
+from . import _cluster_plan, _env_files
 
 SPEC: dict[str, Any] = {"steps": {"type": "list", "elements": "str", "required": True}}
 
@@ -134,7 +138,7 @@ class ActionModule(ActionBase):
             logins, _errors = registries.read_logins(context.logins, "")
             login_errors += registries.check_lasting(logins, time.time())
         file, prefix = f"{inputs['folder']}/{FILE}", f"{run.stack}_"
-        errors = [one for stack in context.stacks.values() for one in stack["errors"]]
+        errors = [error(**one) for stack in context.stacks.values() for one in stack["errors"]]
         if inputs["errors"] and flag(values, "preflight_lint"):  # the run ends before the lint
             remarks = (Finding.from_json(one) for one in inputs["remarks"])
             self._warnings += [
@@ -144,10 +148,10 @@ class ActionModule(ActionBase):
             ]
         # The inputs are older than the facts, so a rehearsal's edge still lists the service acme.
         saved = () if rehearsal.is_on(values) else inputs["backup"]
-        self._validate(
+        request = validation.Request(
             "inventory",
             stack=run.stack,
-            compose_variable=None if inputs["unread"] else "__compose_draft",
+            compose_variable="" if inputs["unread"] else "__compose_draft",
             services_named={
                 f"{file}: before": inputs["before"],
                 f"{file}: schedule": list(context.stack.definition.schedule),
@@ -156,21 +160,21 @@ class ActionModule(ActionBase):
             },
             published_ports=run.node_ports,
             data_port=context.cluster.data_port,
-            stack_errors=errors + stack_inputs.as_data(conditions.check_definition(inputs)),
+            stack_errors=[*errors, *conditions.check_definition(inputs)],
             from_record=flag(values, "preflight_from_record"),
-            errors=stack_inputs.as_data(login_errors),
-            conditions=[
-                {**one, "holds": False} for one in stack_inputs.as_data(self._failed_conditions())
-            ],
-            edge={"addresses": run.virtual_addresses, "nodes": context.edge_env.get("NODES") or ""},
+            errors=login_errors,
+            conditions=list(self._failed_conditions()),
+            virtual_addresses=run.virtual_addresses,
+            edge_nodes=str(context.edge_env.get("NODES") or ""),
             ignore=_ignored_rules(inputs),
             force=run.force,
             stack_folders=[
                 f"{values['playbook_dir']}/../stacks",
                 os.path.dirname(inputs["folder"]),
             ],
-            known_variables=[*(values.get("other_variables") or ()), *inputs["scalable"]],
+            known_variables=[*map(str, values.get("other_variables") or ()), *inputs["scalable"]],
         )
+        self._validate(request)
 
     def _failed_conditions(self) -> Iterator[Finding]:
         """Yield a finding for each invalid combination of variables."""
@@ -211,20 +215,28 @@ class ActionModule(ActionBase):
         # Check capacity only for a release: lost nodes must not prevent stopping a stack. A
         # recorded release is linted with its plan.
         fits = lints or (releases and not self._starts_from_record())
-        found = self._validate(
+        # The inventory may give both as strings, which the role swarm accepts too.
+        pool = values.get("swarm_address_pool", ["10.201.0.0/16"])
+        size = values.get("swarm_subnet_size")
+        request = validation.Request(
             "hosts",
             stack=run.stack,
             compose=context.draft_as_published if fits else None,
             published_ports=run.node_ports,
-            guest=Projects(context).is_guest or None,
+            guest=Projects(context).is_guest,
             postgres=fits and postgres.is_cluster(inputs),
-            edge={"names": inputs["hosts"] if releases else []},
+            route_hosts=inputs["hosts"] if releases else (),
             pins=context.cluster.pins,
-            address_pool=values.get("swarm_address_pool", ["10.201.0.0/16"]),
-            subnet_size=values.get("swarm_subnet_size", 24),
+            address_pool=() if pool is None else list(map(str, check_type_list(pool))),
+            subnet_size=24 if size is None else check_type_int(size),
             ignore=_ignored_rules(inputs),
-            fail=not (run.force or lints),
         )
+        outcome = self._validate(request, rejects=not (run.force or lints))
+        found: dict[str, Any] = {
+            "findings": [finding.to_json() for finding in outcome.findings],
+            "services": outcome.services,
+            "encrypted": outcome.encrypted,
+        }
         if fits and "several_stacks" in context.hosts.groups:
             found["traits"] = vars(Traits.of(inputs, context.draft))
         self._register(preflight_fits=found)
@@ -338,28 +350,37 @@ class ActionModule(ActionBase):
             self._protect_secrets()
         named = (*credentials.VARIABLES.values(), credentials.OTHERS)
         variable = inventory_variable(run.stack, "secrets")
-        found = self._call(
-            _credentials_plan,
-            folder=run.folders.own_credentials,
-            earlier_folder=run.folders.stored_credentials,
+        wanted = credentials.Wanted(
             stack=run.stack,
+            secrets=tuple(map(str, inputs["secrets"])),
+            renewable=tuple(map(str, inputs["renewable"])),
+            managed=run.managed_registry,
+            new=flag(values, "new_credentials"),
+        )
+        request = credentials_plan.Request(
+            wanted,
+            folder=Path(check_type_path(run.folders.own_credentials)),
+            earlier_folder=Path(check_type_path(run.folders.stored_credentials)),
             instance=run.stack != os.path.basename(inputs["folder"]),
-            secrets=inputs["secrets"],
-            renewable=inputs["renewable"],
             given=[
                 *filter(values.get, named),
                 *(f"{variable}.{n}" for n in inputs["given_secrets"]),
             ],
-            managed=run.managed_registry,
-            new_credentials=flag(values, "new_credentials"),
             ending=ending,
             cluster_id=plan["cluster_id"] if plan["exists"] else "",
             primary=plan["primary"],
             remarks=list(self._remarks()),
-            # A run that only reads, or moves nodes, needs no credentials.
-            fail=ending or flag(values, "preflight_credentials"),
         )
+        found = credentials_plan.make(self._loader, context, request)
+        # A run that only reads, or moves nodes, needs no credentials.
+        self._report_credentials(found, rejects=ending or flag(values, "preflight_credentials"))
         self._register(preflight_credentials_plan=found)
+
+    def _report_credentials(self, found: dict[str, Any], rejects: bool) -> None:
+        """Reject the run for the plan's errors, or move its warnings to the task's result."""
+        if rejects and found["errors"]:
+            raise RejectedError(printing.refuse(self, rejections("credentials", found["errors"])))
+        self._warnings += map(as_typed, found.pop("warnings"))
 
     def _protect_secrets(self) -> None:
         """Protect all secrets from a teardown: only the definition names the vital ones."""
@@ -404,9 +425,13 @@ class ActionModule(ActionBase):
         roles = [
             one for one in context.values.get("preflight_roles", ()) if exists or one != "registry"
         ]
+        work: dict[str, Any] = {}
         if roles:
             self._register(**self._snapshot())  # the roles' inputs are derived from it
-        self._register(preflight_work=self._call(_work_plan, roles=roles) if roles else {})
+            work = work_plan.make(self, roles, self._context.values)
+        if work.get("failed"):
+            raise RejectedError(work)
+        self._register(preflight_work=work)
 
     def _continues_move(self) -> bool:
         """Return whether a deploy replaces a database, whose move may have stopped services."""
@@ -522,28 +547,26 @@ class ActionModule(ActionBase):
     def _validate_together(self, services: dict[str, Any]) -> None:
         """Check the stacks against each other; `services` is from the step `hosts`."""
         context = self._context
-        self._validate(
+        request = validation.Request(
             "together",
             stacks=services,
             pins=context.cluster.pins,
             ignore=[rule for inputs in context.stacks.values() for rule in _ignored_rules(inputs)],
-            fail=not context.run.force,
         )
+        self._validate(request, rejects=not context.run.force)
 
-    def _validate(self, stage: str, **args: Any) -> dict[str, Any]:
-        run = self._context.run
-        result = self._call(
-            _preflight, stage=stage, managers=run.managers, workers=run.workers, **args
-        )
-        if run.force:
-            forced = [
-                Finding.from_json(one) for one in result["findings"] if one["level"] == "error"
-            ]
-            if protecting := [finding for finding in forced if finding.rule in PROTECTING]:
+    def _validate(self, request: validation.Request, rejects: bool = True) -> validation.Outcome:
+        outcome = validation.check(self._context, request)
+        if rejects and outcome.errors:
+            lines = rejections("inventory-variables", outcome.errors)
+            raise RejectedError(printing.refuse(self, lines))
+        self._warnings += map(as_typed, outcome.warnings)
+        if self._context.run.force:
+            if protecting := [finding for finding in outcome.errors if finding.rule in PROTECTING]:
                 lines = [finding.with_rule() for finding in protecting]
                 raise RejectedError(printing.refuse(self, lines))
-            self._warnings += [one.with_rule() for one in forced]
-        return result
+            self._warnings += [finding.with_rule() for finding in outcome.errors]
+        return outcome
 
     def _call(self, action: ModuleType, **args: Any) -> dict[str, Any]:
         """Run one of our actions with the options that are not None, and return its result."""

@@ -9,8 +9,7 @@ module: _preflight_steps
 short_description: "[PRIVATE] Run steps of the role preflight in one task"
 description:
   - Reads the inventory, the extra variables and the role's inputs, and passes them to
-    C(_preflight), C(_cluster_plan),
-    C(_credentials_plan) and C(_work_plan).
+    C(_cluster_plan) and the functions in C(plugin_utils/preflight).
   - Runs on the controller.
 extends_documentation_fragment:
   - monsterstack.swarm.private
@@ -21,7 +20,7 @@ options:
       - V(values) stores those of C(monsterstack env set --deploy).
       - V(inputs) resolves the stacks. V(inventory), V(hosts) and V(together) validate.
       - V(awake) skips the rest if an engine has to be started or unlocked first.
-      - V(plan), V(credentials) and V(work) call the modules of these names.
+      - V(plan), V(credentials) and V(work) plan the cluster, the credentials and the roles' work.
       - V(protections) rejects what an older checkout would end or weaken.
       - V(groups) decides which hosts the later plays have.
     type: list

@@ -1,4 +1,4 @@
-"""Stand-ins for the functions that need an engine, inside the real plugins of a release.
+"""Stand-ins for functions inside the real plugins of preflight and of a release.
 
 A key of the answers that is one of these names replaces that function. The call is noted under
 the same name, beside the calls of the modules.
@@ -11,9 +11,11 @@ LOOK_UP, IS_LOGGED_IN = "Registries.look_up", "Registries.is_stored"
 CREATE, DEPLOY, WAIT = "staging.create_objects", "Deployment._attempt", "_Runner.wait"
 RECORD, REMOVE, PRUNE = "records.record", "specs.remove_service", "cleanup.prune"
 UNLOCK = "lock.give_back"
+VALIDATE, CREDENTIALS, WORK = "validation.check", "credentials_plan.make", "work_plan.make"
 
 START = 'if __name__ == "__main__":'
 LIBRARY = "ansible_collections.monsterstack.swarm.plugins.module_utils"
+PREFLIGHT = ["action/_preflight_steps"]
 PLANNING = ["action/_release_plan"]
 BEGINNING = ["modules/_release_begin"]
 SUPPLYING = [*BEGINNING, "modules/_images_supply"]
@@ -28,7 +30,7 @@ from pathlib import Path
 from {LIBRARY}.engine.client import EngineError
 
 
-def respond(name, args, seen=None):
+def respond(name, args, seen=None, host=None):
     folder = Path(os.environ["STAND_INS"])
     used = [json.loads(line)["row"] for line in (folder / "calls").read_text().splitlines()]
     rows = json.loads((folder / "answers.json").read_text())[name]
@@ -39,7 +41,8 @@ def respond(name, args, seen=None):
     ]
     row, given = next((one for one in fitting if one[0] not in used), fitting[-1])
     with (folder / "calls").open("a") as file:
-        print(json.dumps(dict(module=name, args=args, seen=seen or {{}}, row=row)), file=file)
+        call = dict(module=name, args=args, seen=seen or {{}}, row=row, host=host)
+        print(json.dumps(call), file=file)
     if "raises" in given:
         raise EngineError(500, given["raises"])
     return given
@@ -47,6 +50,27 @@ def respond(name, args, seen=None):
 # For each function: the plugins that call it, and the code that replaces it. `answer(args)` notes
 # the call, and returns the table's answer or raises its `raises` as an EngineError.
 FUNCTIONS = {
+    VALIDATE: (
+        PREFLIGHT,
+        """
+validation.check = lambda context, request: validation.Outcome(
+    **answer(dict(stage=request.stage), host=context.values["inventory_hostname"])
+)""",
+    ),
+    CREDENTIALS: (
+        PREFLIGHT,
+        """
+credentials_plan.make = lambda _loader, context, request: dict(errors=[], warnings=[]) | answer(
+    dict(stack=request.wanted.stack), host=context.values["inventory_hostname"]
+)""",
+    ),
+    WORK: (
+        PREFLIGHT,
+        """
+work_plan.make = lambda _action, roles, values: answer(
+    dict(roles=roles), host=values["inventory_hostname"]
+)""",
+    ),
     COMPARE: (
         PLANNING,
         f"""

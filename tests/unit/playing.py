@@ -21,6 +21,7 @@ def ansible_playbook(
     # The inventories name hosts that do not exist: no packet is to leave for them.
     alone = {"ANSIBLE_SSH_EXTRA_ARGS": "-o ProxyCommand=false", "NO_COLOR": "1"}
     alone["ANSIBLE_STDOUT_CALLBACK"] = callback
+    alone["ANSIBLE_ACTION_PLUGINS"] = str(PROJECT / "tests/unit/action_plugins")
     return subprocess.run(
         ["ansible-playbook", *map(str, words)],
         cwd=cwd,

@@ -2,7 +2,7 @@
 
 A stand-in is an action plugin of the module's name. It notes what it was asked and answers from a
 table, so that a test sees in which order and with what arguments the tasks work.
-function_stand_ins.py does the same for functions inside the modules of a release.
+function_stand_ins.py does the same for functions inside the plugins of preflight and a release.
 """
 
 import json
@@ -171,6 +171,7 @@ class Stage:
                 "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"),
                 "ANSIBLE_COLLECTIONS_PATH": str(self.collections),
                 "ANSIBLE_STDOUT_CALLBACK": self.callback,
+                "ANSIBLE_ACTION_PLUGINS": str(PROJECT / "tests/unit/action_plugins"),
                 "ANSIBLE_CALLBACK_PLUGINS": str(PROJECT / "tests/unit/callback_plugins"),
                 "ANSIBLE_SSH_EXTRA_ARGS": "-o ProxyCommand=false",  # the hosts do not exist
                 "STAND_INS": str(self.stand_ins),

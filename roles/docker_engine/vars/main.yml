@@ -25,7 +25,7 @@ __docker_engine_sources:
   idle_timeout.py: "{{ lookup('ansible.builtin.file', role_path ~ '/files/idle_timeout.py', rstrip=false) }}"
   missed_stops.py: "{{ lookup('ansible.builtin.file', role_path ~ '/files/missed_stops.py', rstrip=false) }}"
 
-# For monsterstack.swarm._work_plan.
+# For preflight's work_plan.py.
 docker_engine_needs: "{{ {'work': __docker_engine_plan.parts | length > 0 or __docker_engine_guards, 'turn': __docker_engine_plan.restarts,
   'kept': __docker_engine_plan.kept, 'refusals': __docker_engine_plan.refusals} }}"
 

@@ -113,7 +113,7 @@ argument_specs:
         elements: str
         choices: [docker_engine, swarm, registry, shared_storage, virtual_address, volume_backup]
         default: []
-        description: Roles whose work is planned, by C(_work_plan).
+        description: Roles whose work is planned.
       preflight_lock:
         type: str
         default: ""

@@ -30,7 +30,7 @@ __registry_note: /etc/monsterstack-swarm-registry
 # Where the image's archive lies on a host while it is loaded.
 __registry_archive: /root/monsterstack-registry.tar
 
-# For monsterstack.swarm._work_plan. The service, the services' logins and the secrets are the cluster's, so they change
+# For preflight's work_plan.py. The service, the services' logins and the secrets are the cluster's, so they change
 # with its lock.
 registry_needs: "{{ {'work': __registry_plan.certificate or __registry_plan.changes or __registry_plan.parts | length > 0,
   'lock': __registry_plan.changes and registry_host_info.swarm.control_available} }}"

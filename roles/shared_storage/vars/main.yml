@@ -8,7 +8,7 @@ __shared_storage_plan: "{{ shared_storage_host_info | monsterstack.swarm._storag
   'options': shared_storage_options, 'nodes': shared_storage_nodes, 'force': shared_storage_force | bool,
   'hosts': hostvars | monsterstack.swarm._node_addresses(__shared_storage_hosts, known_to='controller')}) }}"
 
-# For monsterstack.swarm._work_plan. The plan is looked up, because it reads all nodes.
+# For preflight's work_plan.py. The plan is looked up, because it reads all nodes.
 shared_storage_needs: "{{ lookup('ansible.builtin.vars', '__shared_storage_plan') if shared_storage_type or shared_storage_servers
   or '/etc/monsterstack-swarm-storage-source' in shared_storage_host_info.files else {'work': false} }}"
 

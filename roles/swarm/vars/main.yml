@@ -14,5 +14,5 @@ __swarm_leaving: "{{ swarm_plan.remove | selectattr('alive') }}"
 # On a node from before its join until the paths to it are checked: a run that failed there checks again.
 __swarm_unchecked_file: /etc/monsterstack-swarm-unchecked
 __swarm_joining: "{{ swarm_plan.join_managers + swarm_plan.join_workers }}"
-# For monsterstack.swarm._work_plan.
+# For preflight's work_plan.py.
 swarm_needs: "{{ {'work': __swarm_unchecked_file in swarm_host_info.files | default({})} }}"

@@ -65,6 +65,6 @@ __virtual_address_outdated: "{{ __virtual_address_there[__virtual_address_done] 
   or virtual_address_host_info.stopped_units | default([]) | select('in', ['edge-health.service', 'keepalived.service']) | length > 0
   or __virtual_address_there[__virtual_address_config] | default('') != __virtual_address_texts[__virtual_address_config] | hash('sha256') }}"
 
-# For monsterstack.swarm._work_plan. The rest is looked up, because it reads all nodes.
+# For preflight's work_plan.py. The rest is looked up, because it reads all nodes.
 virtual_address_needs: "{{ {'work': (virtual_address_addresses is truthy or __virtual_address_done in virtual_address_host_info.files)
   and lookup('ansible.builtin.vars', '__virtual_address_differs')} }}"

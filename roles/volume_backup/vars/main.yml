@@ -36,7 +36,7 @@ __volume_backup_wanted:
 __volume_backup_plan: "{{ volume_backup_host_info.files | monsterstack.swarm._backup_timers(inventory_hostname, __volume_backup_wanted,
   volume_backup_host_info.stopped_units | default([])) }}"
 
-# For monsterstack.swarm._work_plan. The plan is looked up, so that it costs nothing without a repository.
+# For preflight's work_plan.py. The plan is looked up, so that it costs nothing without a repository.
 volume_backup_needs: "{{ lookup('ansible.builtin.vars', '__volume_backup_plan') if volume_backup_repository
   else {'work': '/etc/swarm-backup/config.json' in volume_backup_host_info.files} }}"
 

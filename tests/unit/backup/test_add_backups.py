@@ -12,6 +12,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import r
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup import setup as backup_setup
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup.setup import KEYS, Settings
 from tests.unit.backup.test_archives import DECIDED, INFO
+from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
 from tests.unit.playing import PROJECT, ansible_playbook
 from tests.unit.stand_ins import OURS, Stage
 
@@ -150,14 +151,17 @@ def staged(folder):
     second = {"step": "main", "host": "w1"}
     answers = {
         "_host_info": [({}, {**INFO, "backups": None})],
-        "_preflight": [({}, {})],
         "_cluster_plan": [({}, DECIDED)],
-        "_credentials_plan": [({}, {"folder": str(folder / "credentials"), "kept": {}})],
         "_stack_lock": [({}, {"others_worked": False})],
         "_credentials_export": [({}, {})],
         "_volume_backup": [(second, {"failed": True, "msg": "no route"}), ({}, {"report": []})],
     }
-    stage = Stage(folder, {f"{OURS}.{name}": rows for name, rows in answers.items()})
+    stand_ins = {f"{OURS}.{name}": rows for name, rows in answers.items()}
+    stand_ins |= {
+        VALIDATE: [({}, {})],
+        CREDENTIALS: [({}, {"folder": str(folder / "credentials"), "kept": {}})],
+    }
+    stage = Stage(folder, stand_ins)
     (stage.swarm / "roles").unlink()
     shutil.copytree(PROJECT / "roles", stage.swarm / "roles")
     given = {"host": "{{ inventory_hostname }}", "password": "{{ volume_backup_password }}"}

@@ -13,6 +13,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host imp
     summarise_services,
 )
 from tests.unit.backup.test_archive_plan import DATA, mounting
+from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
 from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage
 
 HOSTS = {name: {"ansible_host": f"192.0.2.{at}"} for at, name in enumerate(("m1", "m2", "w1"), 1)}
@@ -69,9 +70,9 @@ class Backup:
         looked = {"volumes": [{"name": "shop_data"}], "tasks": 0}
         given: Answers = {
             f"{OURS}._host_info": [({}, INFO)],
-            f"{OURS}._preflight": [({}, {})],
+            VALIDATE: [({}, {})],
             f"{OURS}._cluster_plan": [({}, {**DECIDED, **answers.get("decided", {})})],
-            f"{OURS}._credentials_plan": [({}, {"folder": str(credentials), "kept": {}})],
+            CREDENTIALS: [({}, {"folder": str(credentials), "kept": {}})],
             f"{OURS}._stack_lock": [({}, {"others_worked": False})],
             f"{OURS}._backup_plan": [({}, PLANNED)],
             f"{OURS}._node_archive": [

@@ -8,6 +8,7 @@ import pytest
 import yaml
 
 from tests.unit.backup.test_archives import DECIDED, INFO
+from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
 from tests.unit.playing import PROJECT
 from tests.unit.stand_ins import OURS, Stage, role
 
@@ -18,7 +19,7 @@ HOOKS = [{"name": "shop_data", "service": "shop_db"}]
 def planned(folder, hosts):
     """work_plan's output for these hosts, each of which is its own first node."""
     tasks = [
-        {f"{OURS}._work_plan": {"roles": ["volume_backup"]}, "register": "plan", "run_once": True},
+        {"plan_work": {"roles": ["volume_backup"]}, "register": "plan", "run_once": True},
         {f"{OURS}.say": {"lines": "work: {{ plan.work | to_json }}"}, "run_once": True},
     ]
     play = {"hosts": "all", "gather_facts": False, "tasks": tasks}
@@ -119,9 +120,7 @@ def restored(folder, staged):
     listed |= {"founded": 0, "active": {}}
     answers = {
         "_host_info": [({}, {**INFO, "hostname": "m1", "stacks": stacks})],
-        "_preflight": [({}, {})],
         "_cluster_plan": [({}, DECIDED)],
-        "_credentials_plan": [({}, {"folder": str(folder), "kept": {}})],
         "_stack_lock": [({}, {"others_worked": False})],
         "_volume_backup_info": [({}, listed)],
         "_database_password": [({"step": "described"}, {"volumes": "{}"})],
@@ -132,7 +131,9 @@ def restored(folder, staged):
         "_volume_services": [({}, {"changed": True, "services": volume["services"]})],
         "stack_verdict": [({"services": ["redis"]}, {"summary": "converged"})],
     }
-    stage = Stage(folder, {f"{OURS}.{name}": rows for name, rows in answers.items()})
+    stand_ins = {f"{OURS}.{name}": rows for name, rows in answers.items()}
+    stand_ins |= {VALIDATE: [({}, {})], CREDENTIALS: [({}, {"folder": str(folder), "kept": {}})]}
+    stage = Stage(folder, stand_ins)
     done = stage.play("volume_restore.yml", hosts={"m1": {"ansible_host": "192.0.2.1"}})
     return done, [call["args"]["state"] for call in done.calls if "state" in call["args"]]
 

@@ -16,22 +16,18 @@ from tests.unit.playing import PROJECT
 KINDS = ("modules", "action", "filter", "lookup")
 SOURCES = ("plugins", "roles", "playbooks", "stacks", "meta", "cli")
 # A name in M(), P() or RV() is only a reference in another plugin's documentation.
-CALL = re.compile(r"(?<!\()(?:monsterstack\.swarm|\{COLLECTION\})\.(\w+)")
-ACTION_IMPORT = re.compile(r"^from \. import (.+)", re.MULTILINE)
+CALL = re.compile(r"(?<!\()(?:monsterstack\.swarm\.|\{COLLECTION\}\.|\{OURS\})(\w+)")
+COMMENT = re.compile(r"^ *#.*", re.MULTILINE)
 
 
 def test_every_plugin_has_a_caller():
+    """Neither a comment nor another action's import counts as a call."""
     used = set(re.findall(r"^\| `(\w+)`", (PROJECT / "docs/plugins.md").read_text(), re.MULTILINE))
     for path in (path for folder in SOURCES for path in (PROJECT / folder).rglob("*")):
         if path.suffix not in (".py", ".yml", ".j2"):
             continue
-        text = path.read_text()
-        names = set(CALL.findall(text))
-        if path.parent.name == "action":
-            imported = ", ".join(ACTION_IMPORT.findall(text))
-            used.update(names, imported.split(", "))
-        else:
-            used.update(names - {path.stem} if path.parent.name in KINDS else names)
+        names = set(CALL.findall(COMMENT.sub("", path.read_text())))
+        used.update(names - {path.stem} if path.parent.name in KINDS else names)
     plugins = {path.stem for kind in KINDS for path in (PROJECT / "plugins" / kind).glob("*.py")}
     plugins = plugins - {"__init__", "_private"} | set(FilterModule().filters())
     assert plugins - used == set()

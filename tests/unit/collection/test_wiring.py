@@ -14,7 +14,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host_par
     parse_hosts,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
-from tests.unit.function_stand_ins import LOOK_UP
+from tests.unit.function_stand_ins import CREDENTIALS, LOOK_UP, VALIDATE
 from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage, role
 
 STACK_FILES = ["vars/common.yml"]
@@ -340,7 +340,7 @@ OPERATIONS: dict[str, list[str]] = {
     "rebalance.yml": [],
     "rotate_ca.yml": [],
 }
-LOOKING = {"_host_info", "_preflight", "_cluster_plan", "_credentials_plan"}
+LOOKING = {"_host_info", "_cluster_plan", VALIDATE, CREDENTIALS}
 
 
 @pytest.mark.parametrize(("playbook", "words"), OPERATIONS.items(), ids=OPERATIONS)
@@ -364,9 +364,9 @@ def test_an_operation_takes_the_clusters_lock_before_it_touches_anything(
     }
     answers: Answers = {
         f"{OURS}._host_info": [({}, info)],
-        f"{OURS}._preflight": [({}, {})],
+        VALIDATE: [({}, {})],
         f"{OURS}._cluster_plan": [({}, decided)],
-        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
     }
     changing = ("_node_archive", "_node_drain", "_service_spread", "_swarm_ca", "_swarm_members")
@@ -377,7 +377,7 @@ def test_an_operation_takes_the_clusters_lock_before_it_touches_anything(
     asked = done.of("_stack_lock")
     assert asked, done.output
     assert (asked[0]["args"]["scope"], asked[0]["args"]["state"]) == ("cluster", "taken")
-    before = {call["module"].rpartition(".")[2] for call in done.calls} - {"_stack_lock"}
+    before = {call["module"].removeprefix(f"{OURS}.") for call in done.calls} - {"_stack_lock"}
     assert before <= LOOKING, "whoever is refused has touched nothing"
 
 

@@ -6,6 +6,7 @@ import re
 import pytest
 
 from tests.unit.backup.test_archives import DECIDED, INFO
+from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
 from tests.unit.stand_ins import OURS, Stage
 
 pytestmark = pytest.mark.extended
@@ -29,11 +30,11 @@ def test_a_failed_release_leaves_the_password_in_the_vault(tmp_path):
     releases = {"shop": {"current": {"number": 1, "tag": "1", "images": {}}}}
     answers = {
         "_host_info": {**INFO, "hostname": "m1", "releases": releases},
-        "_preflight": {},
         "_cluster_plan": DECIDED,
-        "_credentials_plan": {"folder": str(tmp_path), "kept": {}},
     }
-    stage = Stage(tmp_path, {f"{OURS}.{name}": [({}, one)] for name, one in answers.items()})
+    stand_ins = {f"{OURS}.{name}": [({}, one)] for name, one in answers.items()}
+    stand_ins |= {VALIDATE: [({}, {})], CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})]}
+    stage = Stage(tmp_path, stand_ins)
     action = stage.swarm / "plugins/action/_password_rotation.py"
     stage._put(action, action.read_text() + RELEASE)
     (tmp_path / "stacks/shop").mkdir(parents=True)

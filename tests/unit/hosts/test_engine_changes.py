@@ -65,7 +65,7 @@ def test_running_engines_set_up_by_others_keep_their_settings_by_default(
         "gather_facts": False,
         "tasks": [
             {
-                f"{COLLECTION}._work_plan": {"roles": ["docker_engine"]},
+                "plan_work": {"roles": ["docker_engine"]},
                 "register": "plan",
                 "run_once": True,
             },
@@ -94,7 +94,7 @@ def test_invalid_engine_settings_are_rejected_for_the_affected_host(tmp_path: Pa
     facts = machine("m1", None, daemon_json="{}", files={}, python_libraries={"docker": True})
     hosts = {"m1": {}, "w1": {"docker_engine_config": {"live-restore": "{{ true }}"}}}
     task = {
-        f"{COLLECTION}._work_plan": {"roles": ["docker_engine"]},
+        "plan_work": {"roles": ["docker_engine"]},
         "vars": {"docker_engine_host": facts},
         "run_once": True,
     }
@@ -141,7 +141,7 @@ def test_a_role_is_planned_only_if_the_tags_select_it(
     """Without a plan it would restart the engines without draining them."""
     facts = machine("m1", "c1", daemon_json="{}", files=OURS, python_libraries={"docker": True})
     tasks = [
-        {f"{COLLECTION}._work_plan": {"roles": ["docker_engine"]}, "register": "plan"},
+        {"plan_work": {"roles": ["docker_engine"]}, "register": "plan"},
         {f"{COLLECTION}.say": {"lines": "turns={{ plan.turns | length }}"}},
     ]
     block = {"block": tasks, "tags": ["always"], "vars": {"docker_engine_host": facts}}

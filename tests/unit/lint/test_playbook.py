@@ -9,6 +9,7 @@ import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import rendering
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import mounts
+from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
 from tests.unit.stand_ins import OURS, Answers, Stage
 
 # Addresses of a range for documentation: whoever asks these hosts learns that there are none.
@@ -136,10 +137,10 @@ def found(exists: bool) -> Answers:
     info = {"engine": {"installed": True, "running": True}, "swarm": {"state": "inactive"}}
     plan = {"exists": exists, "primary": "m1", "cluster_id": "c", "silent": []}
     return {
-        f"{OURS}._preflight": [({}, {})],
+        VALIDATE: [({}, {})],
         f"{OURS}._host_info": [({}, {**info, "addresses": [], "stacks": {}})],
         f"{OURS}._cluster_plan": [({}, plan)],
-        f"{OURS}._credentials_plan": [({}, {"folder": "/nowhere", "kept": {}})],
+        CREDENTIALS: [({}, {"folder": "/nowhere", "kept": {}})],
         f"{OURS}._stack_release": [({}, {"failed": True, "msg": "asked the cluster"})],
     }
 

@@ -19,6 +19,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import read_records
 from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
+from tests.unit.function_stand_ins import CREDENTIALS, WORK
 from tests.unit.mock_engine import engine
 from tests.unit.nodes import dead_swarm
 from tests.unit.nodes.dead_swarm import PIN, REGISTRY_PIN, dead, digest, image, node
@@ -130,8 +131,8 @@ class Swarm:
         quiet = ("stack_verdict", "_swarm_nodes", "_container_save")
         answers = {f"{OURS}.{name}": [({}, {})] for name in quiet}
         answers |= {
-            f"{OURS}._credentials_plan": [({}, {"folder": str(self.folder), "kept": {}})],
-            f"{OURS}._work_plan": [({}, {"work": {}, "turns": [], "lock": False})],
+            CREDENTIALS: [({}, {"folder": str(self.folder), "kept": {}})],
+            WORK: [({}, {"work": {}, "turns": [], "lock": False})],
         }
         self.stage = stage = Stage(self.folder / "stage", answers)
         for name in self.STAND_INS:

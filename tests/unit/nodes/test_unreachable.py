@@ -13,6 +13,7 @@ from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 from ansible_collections.monsterstack.swarm.tests.unit.nodes.test_plan import node
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
 from tests.unit.collection.test_wiring import play
+from tests.unit.function_stand_ins import CREDENTIALS, WORK
 from tests.unit.playing import CONCISE
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 
@@ -42,7 +43,7 @@ class Outage:
             proxy = f"-o ProxyCommand=\"sh -c 'echo {name} >>{self.attempts}'\""
             self.hosts[name] |= {"ansible_connection": "ssh", "ansible_ssh_extra_args": proxy}
         usual = {
-            f"{OURS}._credentials_plan": [({}, {"folder": str(folder), "kept": {}})],
+            CREDENTIALS: [({}, {"folder": str(folder), "kept": {}})],
             f"{OURS}._stack_lock": [({}, {})],
         }
         modules = {"_host_info": MODULE.format(json.dumps(facts))}
@@ -110,7 +111,7 @@ def test_a_run_fails_if_no_node_responds(tmp_path):
 )
 @pytest.mark.extended
 def test_an_unreachable_node_fails_site_yml_but_not_an_images_only_run(tmp_path, options, code):
-    work = {f"{OURS}._work_plan": [({}, {"work": {}, "turns": [], "lock": False})]}
+    work = {WORK: [({}, {"work": {}, "turns": [], "lock": False})]}
     done, result = Outage(tmp_path, work).play(plays_of("site.yml")[:1], *options)
     assert done.code == code, done.output
     assert (result["succeeded"], result["unreachable"]) == (code == 0, ["w1"])

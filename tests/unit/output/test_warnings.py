@@ -1,17 +1,17 @@
 """Ansible drops a repeated warning only if its text is the same."""
 
-from ansible_collections.monsterstack.swarm.plugins.action._preflight import _result
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings import warning
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.validation import Outcome
 
 
 def test_preflight_and_lint_format_a_finding_identically():
     findings = [warning("service web", "no capacity", "Add a node.", "place-update")]
     expected = ["service web: no capacity. Add a node. [place-update]"]
-    assert _result(None, findings, fail=True)["warnings"] == expected
+    assert Outcome(findings).warnings == expected
     assert lint.outcome(findings)["warnings"] == expected
 
 
 def test_a_warning_without_a_rule_has_no_rule_suffix():
     findings = [warning("w1", "little memory", "Add some.")]
-    assert _result(None, findings, fail=True)["warnings"] == ["w1: little memory. Add some."]
+    assert Outcome(findings).warnings == ["w1: little memory. Add some."]

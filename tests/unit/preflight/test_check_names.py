@@ -33,11 +33,10 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.vocabul
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 NAMES = {*CHECKS, *RULES}
 PREFLIGHT = (
-    "_command_line",
-    "_preflight_steps",
-    "_preflight",
-    "_cluster_plan",
-    "_credentials_plan",
+    "action/_command_line",
+    "action/_preflight_steps",
+    "action/_cluster_plan",
+    "plugin_utils/preflight/work_plan",
 )
 # The errors of these modules can be skipped, so a default name would be the wrong one.
 CHECK_FILES = ("preflight/*", "lint/*", "*/checks", "images/build_contexts", "registry/proxies")
@@ -80,9 +79,9 @@ def test_the_table_has_the_names_that_the_code_uses():
     assert set(CHECKS) <= literal
 
 
-@pytest.mark.parametrize("action", [*PREFLIGHT, "_work_plan"])
-def test_every_preflight_rejection_has_a_check_name(action):
-    tree = parsed(f"action/{action}.py")
+@pytest.mark.parametrize("plugin", PREFLIGHT)
+def test_every_preflight_rejection_has_a_check_name(plugin):
+    tree = parsed(f"{plugin}.py")
     made = {
         ast.unparse(node.target if isinstance(node, ast.NamedExpr) else node.targets[0])
         for node in ast.walk(tree)

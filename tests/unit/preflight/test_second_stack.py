@@ -10,7 +10,6 @@ from ansible.errors import AnsibleError, AnsibleOptionsError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.monsterstack.swarm.plugins.action import _preflight
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight.conditions import (
     check_route_names,
@@ -28,6 +27,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.defin
     Definition,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.schema import mistakes
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight import validation
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.stack_inputs import (
     describe,
 )
@@ -118,7 +118,7 @@ def test_a_syntax_error_in_a_template_names_its_line(tmp_path: Path) -> None:
     template.write_text("services:\n  cache:\n    image: {{ image.cache }\n")
     with pytest.raises(AnsibleError) as raised:
         Templar(DataLoader(), {}).template(trust_as_template(template.read_text()))
-    said = _preflight._template_error(raised.value, str(template))
+    said = validation._template_error(raised.value, str(template))
     assert said == "line 3 of its template: unexpected '}'"
 
 

@@ -10,7 +10,7 @@ def test_the_hosts_that_stand_for_stacks_get_no_work(tmp_path):
     alias = f"{{{{ lookup('{OURS}._stack_host', 'shop', through='m1', group='several_stacks') }}}}"
     tasks = [
         {"ansible.builtin.add_host": "{{ alias }}", "vars": {"alias": alias}},
-        {f"{OURS}._work_plan": {"roles": ["volume_backup"]}, "register": "plan"},
+        {"plan_work": {"roles": ["volume_backup"]}, "register": "plan"},
         {f"{OURS}.say": {"lines": "{{ ansible_play_hosts }}: {{ plan.work.volume_backup }}"}},
     ]
     done = Stage(tmp_path, {}).play(

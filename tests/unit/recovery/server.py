@@ -13,7 +13,16 @@ import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import recovery_record
 from tests.unit.folder_engine import FolderEngine
-from tests.unit.function_stand_ins import COMPARE, DEPLOY, LOOK_UP, RECORD, START
+from tests.unit.function_stand_ins import (
+    COMPARE,
+    CREDENTIALS,
+    DEPLOY,
+    LOOK_UP,
+    RECORD,
+    START,
+    VALIDATE,
+    WORK,
+)
 from tests.unit.preflight.test_checks import info
 from tests.unit.release.test_recordings import CONVERGED, NEW
 from tests.unit.release.test_role import INSIDE, PLAN
@@ -170,10 +179,7 @@ class Server:
         plans = [({"stack": name}, {**PLAN, "compose": text}) for name, text in documents.items()]
         plans.append(({"stack": "postgres"}, PLAN))
         answers = {
-            "_preflight": [({}, {"findings": [], "services": {}})],
             "_cluster_plan": [({}, cluster)],
-            "_work_plan": [({}, {"work": {}})],
-            "_credentials_plan": [({}, {"folder": str(self.folder), "kept": {}})],
             "_stack_lock": [({}, {"others_worked": False, "secrets": [], "versions": {}})],
             "_image_info": [({}, {"images": [image]})],
             "stack_verdict": [({}, CONVERGED)],
@@ -183,6 +189,11 @@ class Server:
         for name in ("_stack_secrets", "_text_files", "_volume_backup", "_private_file"):
             answers[name] = [({}, {})]
         answers = {f"{OURS}.{name}": rows for name, rows in answers.items()}
+        answers |= {
+            VALIDATE: [({}, {})],
+            WORK: [({}, {"work": {}})],
+            CREDENTIALS: [({}, {"folder": str(self.folder), "kept": {}})],
+        }
         answers |= INSIDE | {COMPARE: plans, LOOK_UP: [({}, {"images": [image]})]}
         answers[RECORD] = [({}, {"number": 1, "retired": []})]
         for name in ("login", "stack", "swarm_service"):

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 import yaml
 
+from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE, WORK
 from tests.unit.playing import PROJECT, ansible_playbook
 from tests.unit.stand_ins import OURS, Answers, Played, Stage
 
@@ -25,7 +26,7 @@ LOGIN = {
 
 # The role's own task for the lock; before it the plan by which the preflight of site.yml takes it.
 LOCK_TASKS = [
-    {f"{OURS}._work_plan": {"roles": ["registry"]}, "register": "preflight_work"},
+    {"plan_work": {"roles": ["registry"]}, "register": "preflight_work"},
     {"ansible.builtin.debug": {"msg": "planned={{ preflight_work.lock }}"}},
     {"ansible.builtin.import_role": {"name": f"{OURS}.registry", "tasks_from": "lock.yml"}},
 ]
@@ -177,9 +178,9 @@ def surveyed(tmp_path: Path, answers: Answers, *options: str, **variables: Any) 
     )
     usual: Answers = {
         f"{OURS}._host_info": [({}, INFO)],
-        f"{OURS}._preflight": [({}, {})],
+        VALIDATE: [({}, {})],
         f"{OURS}._cluster_plan": [({}, PLAN)],
-        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, {})],
     }
     plays = [{**play, "vars": site[0]["vars"]} for play in preflight[-2:]]
@@ -212,11 +213,11 @@ def test_facts_are_gathered_again_if_another_run_held_the_lock(
     nothing: dict[str, Any] = {"work": {}, "turns": [], "lock": False}
     answers: Answers = {
         f"{OURS}._stack_lock": [({}, locked)],
-        f"{OURS}._work_plan": [({}, REASONS[reason]), ({}, nothing)],
+        WORK: [({}, REASONS[reason]), ({}, nothing)],
     }
     done = surveyed(tmp_path, answers)
     assert done.code == 0, done.output
-    look = ["_host_info", "_host_info", "_cluster_plan", "_work_plan"]
+    look = ["_host_info", "_host_info", "_cluster_plan", WORK]
     assert done.order(*look, "_stack_lock") == [*look, "_stack_lock", *([] if counts else look)]
     # site.yml labels nodes and unlocks managers: the plan is made for that.
     assert all(call["args"]["labels"] is True for call in done.of("_cluster_plan"))
@@ -243,7 +244,7 @@ def test_an_engine_that_fails_after_the_lock_excludes_only_its_host(
     answers: Answers = {
         f"{OURS}._stack_lock": [({}, {"others_worked": True})],
         f"{OURS}._host_info": [({}, INFO), ({}, INFO), ({}, INFO), ({}, SILENT)],
-        f"{OURS}._work_plan": [({}, REASONS[reason])],
+        WORK: [({}, REASONS[reason])],
     }
     done = surveyed(tmp_path, answers)
     assert "w1 is left out: its engine has failed. Mend it." in done.output, done.output
@@ -256,7 +257,7 @@ def test_an_engine_that_fails_after_the_lock_excludes_only_its_host(
 def test_the_run_stops_if_the_cluster_lock_cannot_be_taken(tmp_path: Path, reason: str) -> None:
     answers: Answers = {
         f"{OURS}._stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
-        f"{OURS}._work_plan": [({}, REASONS[reason])],
+        WORK: [({}, REASONS[reason])],
     }
     done = surveyed(tmp_path, answers)
     assert "the cluster is locked by ann" in done.output, done.output
@@ -273,7 +274,7 @@ def test_a_lock_failure_stops_the_run_even_with_an_unreachable_host(
         f"{OURS}._host_info": [({}, first), ({}, {"unreachable": True, "msg": "off"}), ({}, INFO)],
         f"{OURS}._swarm_unlock": [({}, {"state": "active", "gossip": True})],
         f"{OURS}._stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
-        f"{OURS}._work_plan": [({}, REASONS["the registry"])],
+        WORK: [({}, REASONS["the registry"])],
     }
     done = surveyed(tmp_path, answers, swarm_unlock_key="SWMKEY-1-not-a-real-one")
     assert "the cluster is locked by ann" in done.output, done.output
@@ -289,7 +290,7 @@ def test_a_locked_manager_is_unlocked_whichever_tags_are_selected(
     answers: Answers = {
         f"{OURS}._host_info": [({}, locked), ({}, INFO)],
         f"{OURS}._swarm_unlock": [({}, {"changed": True, "state": "active", "gossip": True})],
-        f"{OURS}._work_plan": [({}, REASONS["the registry"])],
+        WORK: [({}, REASONS["the registry"])],
     }
     done = surveyed(tmp_path, answers, *options, swarm_unlock_key="SWMKEY-1-not-a-real-one")
     assert done.code == 0, done.output
@@ -304,7 +305,7 @@ def test_a_locked_manager_without_its_key_fails_the_run_and_names_the_file(tmp_p
     answers: Answers = {
         f"{OURS}._host_info": [({}, locked), ({}, INFO)],
         f"{OURS}._swarm_unlock": [({}, {"state": "active", "gossip": True})],
-        f"{OURS}._work_plan": [({}, REASONS["the registry"])],
+        WORK: [({}, REASONS["the registry"])],
     }
     done = surveyed(tmp_path, answers)
     assert done.code == 2, done.output

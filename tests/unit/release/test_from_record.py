@@ -6,7 +6,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.from_re
     from_record,
 )
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
-from tests.unit.function_stand_ins import COMPARE, READ, RECORD
+from tests.unit.function_stand_ins import COMPARE, CREDENTIALS, READ, RECORD
 from tests.unit.release.test_role import GOOD, INSIDE, PLAN
 from tests.unit.stand_ins import OURS, Stage
 
@@ -34,7 +34,7 @@ def play(tmp_path, playbook, files):
         COMPARE: [({}, plan)],
         f"{OURS}._host_info": [({}, info("m1", files={}))],
         f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
-        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, RUNNING)],
         f"{OURS}._stack_state": [({}, {})],
         f"{OURS}.stack_verdict": [({}, {**GOOD, "services": {}})],

@@ -15,6 +15,7 @@ import yaml
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
 from tests.unit.function_stand_ins import (
     COMPARE,
+    CREDENTIALS,
     DEPLOY,
     FINGERPRINT,
     FUNCTIONS,
@@ -98,7 +99,7 @@ def release(
         IS_LOGGED_IN: [({}, {"is_stored": True})],
         f"{OURS}._host_info": [({}, facts)],
         f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
-        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, RUNNING)],
         f"{OURS}._image_info": [({}, {"images": [image]})],
         f"{OURS}.stack_verdict": [({}, verdict) for verdict in (*verdicts, CONVERGED)],
@@ -176,7 +177,7 @@ def test_a_release_matches_its_recording(tmp_path, monkeypatch, name):
     assert done.code == (2 if name == "rolled-back" else 0), done.output
     (file,) = tmp_path.glob("stage/artifacts/*/result.json")
     result = {**json.loads(file.read_text()), "started": None, "seconds": None}
-    preflight = ("_host_info", "_cluster_plan", "_credentials_plan")
+    preflight = ("_host_info", "_cluster_plan", CREDENTIALS)
     calls = [
         {
             "function" if call["module"] in FUNCTIONS else "module": call["module"],

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.unit.function_stand_ins import READ
+from tests.unit.function_stand_ins import CREDENTIALS, READ, VALIDATE
 from tests.unit.playing import PROJECT, ansible_playbook
 from tests.unit.release.test_role import INSIDE
 from tests.unit.stand_ins import OURS, Answers, Stage
@@ -58,10 +58,10 @@ def test_a_rollback_selects_its_release_under_the_stacks_lock(
     running = {"current": {"tag": "2.0"}, "previous": first, "releases": [first], "secrets": []}
     info = {"engine": {"installed": True, "running": True}, "swarm": {"state": "active"}}
     answers: Answers = {
-        f"{OURS}._preflight": [({}, {})],
+        VALIDATE: [({}, {})],
         f"{OURS}._host_info": [({}, {**info, "addresses": [], "stacks": {}})],
         f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
-        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, running)],
         "community.docker.docker_login": [({}, {})],
         "community.docker.docker_stack": [({}, {})],

@@ -3,6 +3,7 @@
 import pytest
 
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
+from tests.unit.function_stand_ins import CREDENTIALS
 from tests.unit.stand_ins import OURS, Stage
 
 TOKEN = "shop_token_0123456789ab"
@@ -23,7 +24,7 @@ def play(tmp_path, plays, definition, *words):
     answers = {
         f"{OURS}._host_info": [({}, facts)],
         f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
-        f"{OURS}._credentials_plan": [({}, {"folder": str(tmp_path), "kept": {}})],
+        CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, {})],
         f"{OURS}._stack_absent": [({}, {"removed": [], "left": [], "tag": None})],
         "community.docker.docker_swarm_service": [({}, {})],

@@ -5,6 +5,7 @@ import json
 import pytest
 
 from tests.unit.backup.test_archives import DECIDED, INFO
+from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
 from tests.unit.staging_env.test_openings import NETWORKS, routed, service
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 
@@ -18,15 +19,14 @@ def load(folder, *options, **entry):
     module = module.replace("if __name__", f"Engine = lambda _host: {swarm!r}\nif __name__")
     answers = {
         "_host_info": INFO,
-        "_preflight": {},
         "_cluster_plan": DECIDED,
-        "_credentials_plan": {"folder": str(folder), "kept": {}},
         "_stack_lock": {"others_worked": True},
         "_volume_backup": {},
         "_volume_restore": {"volumes": {}, "node_id": "id", "hostname": "m1"},
         "_volume_backup_info": LISTED,
     }
     rows = {f"{OURS}.{name}": [({}, answer)] for name, answer in answers.items()}
+    rows |= {VALIDATE: [({}, {})], CREDENTIALS: [({}, {"folder": str(folder), "kept": {}})]}
     stage = Stage(folder, rows, {"_instance_openings": module})
     (folder / "shop").mkdir()
     (folder / "shop/compose.yml").write_text(json.dumps({"services": {"web": {"image": "web:1"}}}))

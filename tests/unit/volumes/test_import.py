@@ -17,6 +17,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import 
 from ansible_collections.monsterstack.swarm.plugins.modules import _volume_import, _volume_restore
 from tests.unit.backup.test_archives import DECIDED, INFO
 from tests.unit.folder_engine import FolderEngine
+from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 from tests.unit.volumes.test_data import NFS, PINNED, W2, bound, cluster, file, one
 
@@ -200,15 +201,15 @@ def played(folder, engine, *options, exists=True, hosts=("m1",)):
 
     answers = {
         "_host_info": INFO,
-        "_preflight": {},
         "_cluster_plan": {**DECIDED, "exists": exists},
-        "_credentials_plan": {"folder": str(folder), "kept": {}},
         "_stack_lock": {"others_worked": False},
         "_volume_services": {},
     }
+    stand_ins = {f"{OURS}.{name}": [({}, answer)] for name, answer in answers.items()}
+    stand_ins |= {VALIDATE: [({}, {})], CREDENTIALS: [({}, {"folder": str(folder), "kept": {}})]}
     stage = Stage(
         folder,
-        {f"{OURS}.{name}": [({}, answer)] for name, answer in answers.items()},
+        stand_ins,
         {n: confined(f"plugins/modules/{n}.py") for n in ("_volume_import", "_volume_restore")},
     )
     for name in ("tasks", "volume_import.yml"):

@@ -5,6 +5,7 @@ import json
 import pytest
 
 from tests.unit.backup.test_archives import DECIDED, INFO
+from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
 from tests.unit.stand_ins import OURS, Stage
 
 pytestmark = pytest.mark.extended
@@ -20,15 +21,14 @@ def play(folder, playbook, variables="", responds=True, has_old_data=True, servi
     stacks = {"shop": {"services": services}} if services else {}
     answers = {
         "_host_info": {**INFO, "hostname": "m1", "stacks": stacks},
-        "_preflight": {},
         "_cluster_plan": DECIDED,
-        "_credentials_plan": {"folder": str(folder), "kept": {}},
         "_stack_lock": {"others_worked": False},
         "_volume_restore": {"has_old_data": has_old_data},
         "stack_verdict": {"summary": []},
         **{name: {} for name in ("_upgrade_release", "_container_data", *STEPS[2:])},
     }
     rows = {f"{OURS}.{name}": [({}, answer)] for name, answer in answers.items()}
+    rows |= {VALIDATE: [({}, {})], CREDENTIALS: [({}, {"folder": str(folder), "kept": {}})]}
     by_state = {
         "located": located,
         "planned": {"volumes": VOLUMES, "lines": []},
