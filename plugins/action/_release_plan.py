@@ -130,7 +130,7 @@ class ActionModule(StackAction):
     def _text(self, request: ReleaseRequest) -> str:
         """Return the stack file. A recorded release has none yet."""
         config = request.config
-        if config.recorded:
+        if config.recorded or config.scaled:
             return ""
         text = command_jobs.added_to_text(self._render(request), self._inputs.config.commands)
         return assets.declaring_text(declaring_text(text, config.public_ports), config.assets)

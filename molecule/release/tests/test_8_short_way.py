@@ -135,11 +135,11 @@ def test_a_rollback_by_the_long_way_writes_the_same_record(site):
     assert long | {key: short[key] for key in ("number", "when")} == short
 
 
-def test_scale_adds_a_replica_and_keeps_the_running_one(site):
-    site.succeed("env", "set", "VERSION=a")
+def test_scale_adds_a_replica_and_releases_no_value_that_a_rollback_has_undone(site):
     before = site.tasks().keys()
     assert_short_and_lossless(site.succeed("scale", "web=2"))
     assert (len(site.tasks()), before < site.tasks().keys()) == (2, True)
+    assert site.versions() == {"a"}
 
 
 def test_a_restart_replaces_every_task_and_loses_no_request(site):

@@ -197,6 +197,14 @@ def is_ordinary(entry: ServiceChange) -> bool:
     return reasons <= {"image", "config"} and has_only_values and not entry.get("by_hand")
 
 
+def keeps_structure(entry: ServiceChange) -> bool:
+    """Return whether a service's change is ordinary, apart from its number of replicas."""
+    others = [reason for reason in entry.get("reasons", ()) if reason != "replicas"]
+    if entry.get("reasons") and not others:
+        return True
+    return is_ordinary({**entry, "reasons": others})
+
+
 def grouped_lines(entries: Mapping[str, ServiceChange]) -> list[str]:
     """Return one line for all services with the same ordinary changes."""
     groups: dict[str, list[str]] = {}

@@ -57,6 +57,7 @@ class StackConfig:
     is_preview: bool = False  # a further instance of another stack
     recorded: int = 0
     values_only: Places | None = None  # the running release changes only in these places
+    scaled: dict[str, int] = field(default_factory=dict)  # or only in these services' replicas
 
     # Validation.
     lint_rules: dict[str, Any] = field(default_factory=dict)
@@ -96,8 +97,8 @@ class StackConfig:
 
     @property
     def is_from_record(self) -> bool:
-        """Whether a recorded stack file is deployed, as it is or with today's values."""
-        return bool(self.recorded or self.values_only)
+        """Whether a recorded stack file is deployed, perhaps with other values or replicas."""
+        return bool(self.recorded or self.values_only or self.scaled)
 
     @property
     def error_rules(self) -> list[str]:
@@ -192,4 +193,5 @@ class ReleaseRequest:
         return {
             **{name: scaled["replicas"] for name, scaled in self.config.scale.items()},
             **{name: service["replicas"] for name, service in running if service["replicas"]},
+            **self.config.scaled,
         }

@@ -14,7 +14,7 @@ from ..model.private_site import is_private, runs_private
 from ..stackfile import compose, relay, route_labels, routes
 from ..stackfile.laptop_ports import laptop_ports
 from . import backup_first, database_move, dump_waits, halt, replaced_tasks
-from .changes import is_ordinary
+from .changes import keeps_structure
 from .comparison import Comparison, MountPoints
 from .config import Purpose, RecordId, ReleaseRequest
 from .database_move import Move
@@ -100,7 +100,7 @@ class Deploy:
     obstacles: dict[str, Any]
     file: str
     registry_auth: bool
-    in_place: bool = False  # only images and values change, so _release_act deploys
+    in_place: bool = False  # only images, values and replicas change, so _release_act deploys
     parts: list[str] = field(default_factory=list)  # its call stages these first
     runs_steps: bool = False  # its call also runs the early steps, in place of before.yml
 
@@ -222,7 +222,7 @@ class _Phases:
         self.move = next(iter(_moves(request, comparison)), None) if deploys else None
         self.paced = deploys and comparison.pace is not None
         is_plain = deploys and not (self.obstacles or self.move)
-        self.in_place = is_plain and all(map(is_ordinary, comparison.plan.values()))
+        self.in_place = is_plain and all(map(keeps_structure, comparison.plan.values()))
         self.steps = dump_waits.with_dumps(comparison.steps, request.config, comparison)
         # Tasks on several nodes copy kept data between the steps, and wait for dumps.
         needs_nodes = request.config.kept or any("dumps" in step for step in self.steps)

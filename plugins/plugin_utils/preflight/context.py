@@ -45,8 +45,9 @@ from ...module_utils.preflight.context import (
     endpoint,
 )
 from ...module_utils.preflight.edge import check_edge_values
+from ...module_utils.preflight.refusals import typed_replicas
 from ...module_utils.records.source import Source
-from ...module_utils.release import dump_waits, values_only
+from ...module_utils.release import dump_waits, from_record, values_only
 from ...module_utils.release.config import KeptData, StackConfig
 from ...module_utils.release.encryption import encrypted
 from ...module_utils.release.inputs import needs_login
@@ -58,6 +59,7 @@ from ...module_utils.stackfile.definition_data import CarriedKeys, Definition
 from ...module_utils.stackfile.gate import Consent
 from ...module_utils.stackfile.relay import Edge
 from ...module_utils.stackfile.routes import EDGE
+from .. import _compat
 from ..backup import rehearsal
 from ..images import auto_tag, controller_secrets
 from ..images.earlier_builds import EarlierBuilds
@@ -222,6 +224,13 @@ class Context:
                 text = "it needs a plain stack file, and changes no image. Release without it."
                 raise AnsibleOptionsError(f"values_only: {text}")
             return {run.stack: stack | values_only.running_inputs(stack, current)}
+        if asked["scaled"] and state[run.stack].get("current"):
+            stack = self._take(located, asked, state)[run.stack]
+            # A template may derive other settings from the replicas, so it is rendered again.
+            if stack["files"]:
+                typed = typed_replicas(_compat.extra_variables())
+                stack |= from_record.scaled_inputs(stack, typed, state[run.stack])
+                return {run.stack: stack}
         if source := values.get(promotion.VARIABLE):
             return self._promoted(str(source), {**asked, "pull": False}, state)
         back = Return() if run.several_stacks else Return.of(values.raw, run.stack)
@@ -399,7 +408,7 @@ class Context:
             recorded=stack.recorded["number"] if recorded else 0,
             values_only=self._value_places,
             lint_rules=stack.lint,
-            lint_remarks=[] if recorded else stack.remarks,
+            lint_remarks=[] if recorded or "scaled" in self.inputs else stack.remarks,
             image_info=values.get("images_found", []),
             nodes=values.strictly("__cluster")["by_hostname"],
             keep_images=flag(values, "release_keeps_images"),
@@ -472,8 +481,8 @@ class Context:
 
     @cached_property
     def plain(self) -> dict[str, Any]:
-        """A plain stack file with its secrets and configs; empty for a template, and for a
-        rollback while the files have errors."""
+        """A plain stack file with its secrets and configs; empty for a template, and where
+        the record replaces the files."""
         stack = self.stack
         if stack.recorded_secrets is not None or stack.unread:
             return {}
@@ -578,6 +587,8 @@ class Context:
     @property
     def secrets(self) -> dict[str, Any]:
         """The secret values that a release stores, which exclude `kept_secrets`."""
+        if "scaled" in self.inputs:
+            return {}
         of_files = self.plain.get("secrets", {})
         if of_files and self.stack.definition.databases:
             key = str(self.values.strictly("__secret_key"))

@@ -254,10 +254,15 @@ def _comparison_options(
     if config.is_from_record:
         today = {"secret_names": request.secret_names, "replicas": request.replicas}
         current = request.state.current
-        number = current.number if current and config.values_only else config.recorded
+        number = config.recorded or (current.number if current else 0)
         recorded = comparison.read(engine, {"stack": stack, "release": number, **today})
         if config.recorded:
             _reject_debug_page(config, recorded)
+        if unreleased := config.scaled.keys() - set(recorded["services"]):
+            raise RejectedError(
+                f"{', '.join(sorted(unreleased))}: the running release has no such service. "
+                f"Release it first: ansible-playbook rolling_update.yml -e stack={stack}"
+            )
         body = recorded["redeployable_text"]
         if places := config.values_only:
             document = values_only.applied(recorded["redeployable"], compose.load(text), places)

@@ -35,7 +35,7 @@ def record_options(
     if names := changes.changed_variables(comparison.plan):
         options["variables"] = names
     inputs = variables.get("preflight_inputs", {}).get("stacks", {}).get(config.name)
-    if not inputs:
+    if not inputs or config.scaled:
         return options
     clone = cache(partial(Clone.of, inputs["folder"], "revision" in inputs))
     if not config.recorded:

@@ -21,7 +21,7 @@ class ResolvedStack(Inputs):
     passed_over: list[str] = field(default_factory=list)
     errors: list[dict[str, str]] = field(default_factory=list)
     remarks: list[dict[str, str]] = field(default_factory=list)
-    recorded_secrets: dict[str, str] | None = None  # only in a rollback whose files have errors
+    recorded_secrets: dict[str, str] | None = None  # only where the record replaces the files
     folder: str = ""
     file: str = ""
     template: str = ""

@@ -45,6 +45,7 @@ RUNNING = {
 }
 WEB = {"image": "web:2", "ports": [{"published": 80, "target": 80}], "environment": {"A": "s3cret"}}
 NEW_IMAGE = {"action": "changed", "reasons": ["image"], "changes": []}
+SCALED = {"action": "changed", "reasons": ["replicas"], "changes": []}
 NEW_VALUE = {"action": "changed", "reasons": ["config"], "changes": ["environment A"]}
 CHANGED = {
     "deploy_needed": True,
@@ -111,6 +112,13 @@ PLANS = {
         {"in_place": True, "parts": BOTH, "staged": [], "postponed": [], "prepares": False},
     ),
     "a value": ({}, {"plan": {"web": NEW_VALUE}}, {}, {"in_place": True}),
+    "replicas": ({}, {"plan": {"web": SCALED}}, {}, {"in_place": True}),
+    "replicas that were set by hand": (
+        {},
+        {"plan": {"web": SCALED | {"reasons": ["replicas", "drift"]}}},
+        {},
+        {"in_place": False},
+    ),
     "an edit with a job": (
         {},
         {"plan": {"web": NEW_IMAGE}, "steps": [STEP]},
