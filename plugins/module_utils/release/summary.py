@@ -166,8 +166,9 @@ def release_summary(
         lines += _numbers(result.get("record") or {}, running.get("current") or {})
     if result.get("unwatched") and not dry:
         lines.append("  not watched: if it fails in the next seconds, releases.yml shows that")
-    was = "would be" if dry else "was"
     for name, entry in sorted((scale or {}).items()):
+        count = (running.get("running") or {}).get(name, {}).get("replicas")
+        was = "would be" if dry and count != entry["replicas"] else "was"
         lines.append(
             f"  {name} {was} scaled to {entry['replicas']} replicas; that holds until you change "
             f"its configured count ({entry['instead_of']})"
