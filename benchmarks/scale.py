@@ -107,18 +107,21 @@ def mappings_below(pid: int) -> Iterator[str]:
 
 def memory_below(pid: int) -> float:
     """MB of a process's descendants. A page that forks share counts once (Pss)."""
-    # Between vfork and exec, a child reports its parent's memory as its own.
-    distinct = "".join(set(mappings_below(pid)))
-    return sum(map(int, re.findall(r"^Pss: +(\d+)", distinct, re.MULTILINE))) / 1024
+    mappings = "".join(mappings_below(pid))
+    return sum(map(int, re.findall(r"^Pss: +(\d+)", mappings, re.MULTILINE))) / 1024
 
 
 def peak_memory(work: Callable[[], object]) -> float:
-    """In a run of its own, because the sampling costs time."""
-    peak = 0.0
+    """In a run of its own, because the sampling costs time.
+
+    A peak must last for two samples: until its exec, a child of vfork reports its parent's memory.
+    """
+    peak = last = 0.0
     with ThreadPoolExecutor(1) as pool:
         run = pool.submit(work)
         while not run.done():
-            peak = max(peak, memory_below(os.getpid()))
+            now = memory_below(os.getpid())
+            peak, last = max(peak, min(now, last)), now
             time.sleep(0.1)
         run.result()
     return peak
