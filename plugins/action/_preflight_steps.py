@@ -255,8 +255,9 @@ class ActionModule(ActionBase):
         context = self._context
         seen = (context.hosts.facts(name).get("releases", {}) for name in context.run.managers)
         has_record = any(one.get(context.run.stack, {}).get("current") for one in seen)
-        values_only = flag(context.values, "values_only") and has_record
-        return values_only or flag(context.values, "preflight_from_record")
+        scales = flag(context.values, "release_scaled") and bool(context.inputs["files"])
+        changes_record = has_record and (scales or flag(context.values, "values_only"))
+        return changes_record or flag(context.values, "preflight_from_record")
 
     def _protect_projects(self) -> None:
         found = Projects(self._context).findings()

@@ -198,6 +198,7 @@ class ActionModule(StackAction):
             **({"debug_page": True} if outcome.hides_debug_page else {}),
             **release_source.record_options(request.config, self._comparison, self.variables),
             **({"job_images": jobs} if jobs else {}),
+            **({"keeps_jobs": True} if request.config.scaled else {}),
             **({"jobs": ran} if (ran := outcome.jobs_run(plan)) else {}),
             **({"backup": plan.prepare.backup} if plan.prepare.backup else {}),
             "stack": outcome.stack,

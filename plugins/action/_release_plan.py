@@ -97,6 +97,11 @@ class ActionModule(StackAction):
     def _inputs(self) -> RoleInputs:
         return RoleInputs(self._templar)
 
+    @property
+    def _new_secrets(self) -> Mapping[str, Any]:
+        """The values that the release may give its services."""
+        return {} if self._inputs.config.scaled else self._inputs.secrets
+
     def _request(self, purpose: Purpose, running: Mapping[str, Any]) -> ReleaseRequest:
         inputs, config = self._inputs, self._inputs.config
         naming = (config.name, inputs.value("secret_key"), running.get("adopted"))
@@ -107,7 +112,7 @@ class ActionModule(StackAction):
             state=decode(StackState, {**running, "current": running.get("current") or None}),
             purpose=purpose,
             dry=bool(self._task.check_mode),
-            secret_names=secret_names(inputs.secrets, *naming) | config.secrets_kept,
+            secret_names=secret_names(self._new_secrets, *naming) | config.secrets_kept,
             config_names=secret_names(config.configs, *naming, "config"),
             smoke=smoke if has_checks else {},
         )
@@ -208,7 +213,7 @@ class ActionModule(StackAction):
         if at_risk.get("failed"):
             return at_risk
         if releases and planned.lint and not plan.rejections:
-            secrets = texts_of(self._inputs.secrets) if request.secret_names else {}
+            secrets = texts_of(self._new_secrets) if request.secret_names else {}
             if due := database_passwords.due(manager, request, planned.comparison.compose, secrets):
                 at_risk["passwords"] = list(map(encode, due))
                 plan = replace(plan, verify=replace(plan.verify, watches=True))

@@ -44,12 +44,17 @@ class Site(Tiny):
         own["stacks"] = ["bystander", self.name]
         web = self.web(deploy={"replicas": 1}) | {"image": image(), "env_file": [".env"]}
         del web["environment"]
+        web |= {"secrets": ["token"], "configs": ["page"]}
+        self.document = {"services": {"web": web}, "secrets": {"token": {"file": "token.txt"}}}
+        self.document["configs"] = {"page": {"file": "page.txt"}}
         files = {
             project / "ansible.cfg": CONFIG,
             project / ".vault-password": "only for this test",
             project / "inventory/group_vars/all/zz.yml": json.dumps(own),
             self.folder / ".env": "VERSION=a\nSTATUS=200\n",
-            self.folder / "docker-stack.yml": json.dumps({"services": {"web": web}}),
+            self.folder / "docker-stack.yml": json.dumps(self.document),
+            self.folder / "token.txt": "the-first-token",
+            self.folder / "page.txt": "the first page",
             self.folder / "definition.yml": json.dumps({"stack_definition": {"probe": PROBE}}),
         }
         for path, text in files.items():
@@ -135,11 +140,25 @@ def test_a_rollback_by_the_long_way_writes_the_same_record(site):
     assert long | {key: short[key] for key in ("number", "when")} == short
 
 
-def test_scale_adds_a_replica_and_releases_no_value_that_a_rollback_has_undone(site):
-    before = site.tasks().keys()
+def test_scale_adds_a_replica_and_releases_no_edit_and_no_undone_value(site):
+    before, recorded = site.tasks().keys(), site.record(site.recorded()[-1])
+    site.document["services"]["new"] = site.document["services"]["web"] | {"ports": []}
+    smoke = [{"name": "a new page", "path": "/", "contains": "new"}]
+    edits = {
+        "docker-stack.yml": json.dumps(site.document),
+        "definition.yml": json.dumps({"stack_definition": {"probe": PROBE, "smoke": smoke}}),
+        "token.txt": "the-second-token",
+        "page.txt": "the second page",
+    }
+    for name, text in edits.items():
+        (site.folder / name).write_text(text)
     assert_short_and_lossless(site.succeed("scale", "web=2"))
     assert (len(site.tasks()), before < site.tasks().keys()) == (2, True)
-    assert site.versions() == {"a"}
+    assert (site.versions(), site.services()) == ({"a"}, {"web"})
+    scaled = site.record(site.recorded()[-1])
+    assert all(scaled[key] == recorded[key] for key in ("secrets", "config_hashes", "spec_hashes"))
+    assert site.succeed("scale", "web=2").changed == 0
+    assert "has no such service" in site.attempt("scale", "new=2").errors
 
 
 def test_a_restart_replaces_every_task_and_loses_no_request(site):

@@ -102,6 +102,7 @@ class Options:
     move: Move = Move.SAFE  # which services may leave the network `edge`
     restores: bool = False  # the text is a recorded release
     is_rollback: bool = False  # it has none of today's values either
+    is_scale: bool = False  # today's `volumes` do not change it
     schedule: Api = field(default_factory=dict)  # as in definition.yml
     is_preview: bool = False
     encrypts: bool = False  # new networks are encrypted
@@ -264,7 +265,9 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     given = _with_schedules(view, _with_images(view, given, tools), tools)
     if volume_options is not None:
         given = image_volumes.carried_over(stack, given, view.running)
-        given = volumes.placed(stack, given, volume_options, view.cluster)
+        if not options.is_scale:
+            given = volumes.prepared(stack, given, volume_options, view.cluster)
+        given = volumes.pinned(stack, given, view.cluster)
     good, names = current_record(view.records), list(options.jobs)
     recorded = (good or {}).get("compose") or {}
     adopted = [] if options.move is Move.ALL else restarts.without_condition(recorded)

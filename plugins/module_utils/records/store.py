@@ -14,6 +14,7 @@ from ..engine import specs
 from ..engine.client import Engine, EngineError, stack_filter
 from ..stackfile import objects
 from . import history
+from .job_runs import BODIES
 from .migration import read_migrated
 from .stored import (
     RELEASE_LABEL,
@@ -78,11 +79,14 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
     # After a failed release, the last record has other files than those that run.
     good = current_record(records) or {}
     of_files = {key: params.get(key) or good.get(key) for key in history.OF_FILES}
+    document, bodies = params["compose"], (good.get("compose") or {}).get(BODIES)
+    if bodies and params.get("keeps_jobs"):
+        document = {**document, BODIES: bodies}
     new = history.make_record(
         (last["number"] if last else 0) + 1,
         stack,
         running,
-        params["compose"],
+        document,
         last,
         tag=params["tag"],
         tag_from=params["tag_from"],

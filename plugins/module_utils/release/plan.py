@@ -396,7 +396,8 @@ def _has_routes(comparison: Comparison) -> bool:
 
 
 def _smoke(request: ReleaseRequest, comparison: Comparison) -> dict[str, Any]:
-    if request.dry or not request.smoke:
+    # Today's checks may be for code that the scaled release lacks.
+    if request.dry or request.config.scaled or not request.smoke:
         return {}
     smoke = {"asked_from": "controller", "inside": [], "nodes": [], **request.smoke}
     if request.config.recorded and comparison.compose:

@@ -172,6 +172,11 @@ class Context:
         recorded = flag(values, "preflight_from_record") or flag(values, "release_recorded")
         return recorded and not flag(values, "preflight_remove")
 
+    @property
+    def scales_record(self) -> bool:
+        """Whether the run changes only the replicas of the running release."""
+        return "scaled" in self.inputs
+
     def locate(self, name: str) -> dict[str, str]:
         """Return a stack's {name, folder, file}, or `problem` for a bad file that is not needed.
 
@@ -390,13 +395,14 @@ class Context:
         recorded = flag(values, "release_recorded")
         pulls = flag(values, "pull", flag(values, "release_pull"))
         asked = asked_stack(values.raw, DEFAULT_STACK, values.templar)
+        plain = {} if self.scales_record else self.plain
         # All other fields have the same name in the inputs.
         return replace(
             decode(StackConfig, {**self.inputs, "release_tag": stack.tag}),
-            document=self.plain.get("document", {}),
+            document=plain.get("document", {}),
             images=self._release_images,
-            configs=self.plain.get("configs", {}),
-            data_folders=self.plain.get("data_folders", {}),
+            configs=plain.get("configs", {}),
+            data_folders=plain.get("data_folders", {}),
             compose_paths=[os.path.abspath(f"{stack.folder}/{file}") for file in stack.files],
             secrets_kept=self.kept_secrets,
             # The routes of the edge come with the first release after an adoption.
@@ -408,7 +414,7 @@ class Context:
             recorded=stack.recorded["number"] if recorded else 0,
             values_only=self._value_places,
             lint_rules=stack.lint,
-            lint_remarks=[] if recorded or "scaled" in self.inputs else stack.remarks,
+            lint_remarks=[] if recorded or self.scales_record else stack.remarks,
             image_info=values.get("images_found", []),
             nodes=values.strictly("__cluster")["by_hostname"],
             keep_images=flag(values, "release_keeps_images"),
@@ -481,10 +487,10 @@ class Context:
 
     @cached_property
     def plain(self) -> dict[str, Any]:
-        """A plain stack file with its secrets and configs; empty for a template, and where
-        the record replaces the files."""
+        """A plain stack file with its secrets and configs; empty for a template, and for a
+        rollback while the files have errors."""
         stack = self.stack
-        if stack.recorded_secrets is not None or stack.unread:
+        if stack.unread or (stack.recorded_secrets is not None and not self.scales_record):
             return {}
         tag = stack.tag_from.get("value")
         options = {"name": stack.name, "file": stack.file, "tag": tag}
@@ -587,8 +593,6 @@ class Context:
     @property
     def secrets(self) -> dict[str, Any]:
         """The secret values that a release stores, which exclude `kept_secrets`."""
-        if "scaled" in self.inputs:
-            return {}
         of_files = self.plain.get("secrets", {})
         if of_files and self.stack.definition.databases:
             key = str(self.values.strictly("__secret_key"))
@@ -597,7 +601,8 @@ class Context:
                 for name, content in of_files.items()
             }
         every = {**of_files, **self.own_secrets, **self.derived_secrets}
-        kept = self.kept_secrets
+        # scale.yml stores none of them, but masks them in the logs of its tasks.
+        kept = {} if self.scales_record else self.kept_secrets
         return {name: value for name, value in every.items() if name not in kept}
 
     @property

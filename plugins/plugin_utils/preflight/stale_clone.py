@@ -46,7 +46,7 @@ def check(display: Display, context: Context) -> list[Finding]:
     """Ask or warn, and return the errors that are left. Only a release is checked."""
     if "guard_running" not in context.values or context.from_record or is_return(context.values):
         return []
-    if "scaled" in context.inputs:
+    if context.scales_record:
         return []
     of_values, of_code = findings(display, context, flag(context.values, "values_only"))
     if of_values:  # nobody can see which value would be lost, so there is no question

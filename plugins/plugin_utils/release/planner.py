@@ -250,7 +250,7 @@ def _comparison_options(
 ) -> tuple[comparison.Options, list[str]]:
     """Return the options that compare the rendered `text` or a record, and a rollback's lines."""
     config, lines = request.config, []
-    stack, jobs = config.name, config.before
+    stack, jobs = config.name, [] if config.scaled else config.before
     if config.is_from_record:
         today = {"secret_names": request.secret_names, "replicas": request.replicas}
         current = request.state.current
@@ -293,6 +293,7 @@ def _comparison_options(
         move=move,
         restores=config.is_from_record,
         is_rollback=bool(config.recorded),
+        is_scale=bool(config.scaled),
         schedule=config.schedule,
         is_preview=config.is_preview,
         encrypts=config.encryption,

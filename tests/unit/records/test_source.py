@@ -15,6 +15,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.records import 
     listing,
     store,
 )
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.job_runs import BODIES
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import changes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.comparison import (
@@ -84,6 +85,21 @@ def test_new_values_after_a_failed_release_keep_the_sources_that_run():
     assert result["number"] == 3
     unknown = {"sha256": "", "author": ""}
     assert {key: result["record"][key] for key in good} == good | {"source": FIX | unknown}
+
+
+@pytest.mark.parametrize("keeps_jobs", [True, False])
+def test_only_a_scaled_release_keeps_the_settings_of_the_jobs(keeps_jobs):
+    document, jobs = {"services": {"web": {"image": "web:1"}}}, {"migrate": {"image": "web:1"}}
+    options = {"stack": "shop", "tag": "1", "who": "ann", "secrets": [], "scale": {}, "keep": 9}
+    options |= {"tag_from": None, "given_sha256": None, "verdict": "converged"}
+    configs = []
+    engine = SimpleNamespace(get=lambda path, **_filters: configs if path == "/configs" else [])
+    first = store.record(engine, options | {"compose": document | {BODIES: jobs}}, dry=True)
+    data = json.dumps({**first["record"], "compose": document | {BODIES: jobs}}).encode()
+    spec = {"Name": "any", "Labels": {RELEASE_LABEL: "1"}, "Data": base64.b64encode(data).decode()}
+    configs.append({"ID": "id", "Spec": spec})
+    second = store.record(engine, options | {"compose": document, "keeps_jobs": keeps_jobs}, True)
+    assert (second["record"]["compose_sha256"] == first["record"]["compose_sha256"]) is keeps_jobs
 
 
 @pytest.mark.parametrize("number", range(1, 8))

@@ -220,6 +220,27 @@ def test_new_images_or_values_take_one_call_to_begin_and_one_to_act(tmp_path, co
     assert deployed["seen"]["compose"] == ["0o600", PLAN["text"]]
 
 
+SCALED = {"plan": {"web": {"action": "changed", "reasons": ["replicas"], "changes": []}}}
+
+
+def test_scale_releases_the_record_and_nothing_of_the_files(tmp_path):
+    files = PLAIN | {"token.txt": "walnut-1234"}
+    files["stack.yml"] = files["stack.yml"].replace("configs: [page]", "secrets: [token]")
+    files["stack.yml"] += "secrets: {token: {file: token.txt}}"
+    # The values of `stack_secrets` are those that a task's log must not show.
+    copy = {"content": "{{ stack_secrets | to_json }}", "dest": str(tmp_path / "masked")}
+    files["hook.yml"] = json.dumps([{"ansible.builtin.copy": copy}])
+    definition = {**DEFINITION, "hooks": {"after": "hook.yml"}}
+    files["definition.yml"] = json.dumps({"stack_definition": definition})
+    done = release(tmp_path, "scale.yml", "-e", "web=5", files=files, compared=SCALED)
+    assert done.code == 0, done.output
+    read, recorded = (call["args"] for call in done.of(READ, RECORD))
+    assert (read["release"], read["replicas"], read["secret_names"]) == (1, {"web": 5}, {})
+    assert (recorded["secrets"], recorded["scale"]["web"]["replicas"]) == ([], 5)
+    assert done.order(DEPLOY, "docker_stack", "_http_smoke") == [DEPLOY]
+    assert "token" in json.loads((tmp_path / "masked").read_text())
+
+
 def test_no_verbosity_prints_the_values_of_a_failed_release(tmp_path):
     document = {"services": {"web": {"image": "web:2", "environment": {"TOKEN": "walnut-1234"}}}}
     compared = {**EDIT, "compose": document, "text": json.dumps(document)}

@@ -215,6 +215,9 @@ def test_the_summary_shows_manually_scaled_services() -> None:
     assert any("web was scaled to 6 replicas" in line and "(3)" in line for line in lines)
     dry = release_summary(RESULT, "shop", "1", False, {}, HOSTS, ["m1"], 80, cluster, scale, True)
     assert any("web would be scaled to 6 replicas" in line for line in dry)
+    six = {"running": {"web": {"replicas": 6}}}
+    dry = release_summary(RESULT, "shop", "1", False, six, HOSTS, ["m1"], 80, cluster, scale, True)
+    assert any("web was scaled to 6 replicas" in line for line in dry)
 
 
 ADDRESSES: dict[str, tuple[dict[str, Any], dict[str, str]]] = {
