@@ -57,7 +57,7 @@ from ..plugin_utils.release.import_question import CancelledError
 from ..plugin_utils.release.independence import Traits, are_independent
 from ..plugin_utils.runtime.tags import selects
 from ..plugin_utils.stackfile.selection import DefinitionError, definition_text
-from . import _cluster_plan, _env_files
+from . import _cluster_plan
 
 SPEC: dict[str, Any] = {"steps": {"type": "list", "elements": "str", "required": True}}
 
@@ -116,7 +116,11 @@ class ActionModule(ActionBase):
 
     def _values(self) -> None:
         """Store the values of `monsterstack env set --deploy`, before anything reads them."""
-        if given_socket() is not None and self._call(_env_files)["ends_run"]:
+        if given_socket() is None:
+            return
+        from . import _env_files  # its imports would cost every other run time and memory
+
+        if self._call(_env_files)["ends_run"]:
             said = rejections("command-line", ["--deploy has released nothing."])
             raise RejectedError(printing.refuse(self, said))
 
