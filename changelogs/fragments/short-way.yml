@@ -6,4 +6,6 @@ minor_changes:
   - Services that share a build context have it read once. With 20 such services, a release ran git over a thousand times.
   - "``scale`` needs one call for its update, without ``docker_stack``."
 bugfixes:
-  - "``scale`` changes only the replicas of the running release. It also released every edit of the stack's files and values, even one that a rollback had undone. A stack with a template is still rendered again."
+  - >-
+    ``scale`` changes only the replicas of the running release. It used to release every edit of the stack's files and values,
+    even one that a rollback had undone. A stack with a template is still rendered again.
