@@ -12,7 +12,7 @@ from ..module_utils.engine import lock
 from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.redaction import masked_lines
 from ..module_utils.records import job_runs
-from ..module_utils.records.stored import WATCHED
+from ..module_utils.records.stored import BODIES, WATCHED
 from ..module_utils.registry.expiry import Expiry
 from ..module_utils.registry.retention import KEEP_DAYS
 from ..module_utils.release import reminders, unjudged
@@ -204,7 +204,7 @@ class ActionModule(StackAction):
             "stack": outcome.stack,
             "tag": outcome.tag,
             "verdict": outcome.verdict.value,
-            "compose": {**self._comparison.compose, **({job_runs.BODIES: bodies} if jobs else {})},
+            "compose": {**self._comparison.compose, **({BODIES: bodies} if jobs else {})},
             "given_sha256": self._comparison.given_sha256,
             "secrets": self._secret_names,
             "restores": request.config.recorded,

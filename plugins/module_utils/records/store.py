@@ -14,9 +14,9 @@ from ..engine import specs
 from ..engine.client import Engine, EngineError, stack_filter
 from ..stackfile import objects
 from . import history
-from .job_runs import BODIES
 from .migration import read_migrated
 from .stored import (
+    BODIES,
     RELEASE_LABEL,
     VERDICT_LABEL,
     WATCHED,
