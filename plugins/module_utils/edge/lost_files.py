@@ -111,7 +111,10 @@ def advice(service: str, folder: str, present: Mapping[str, str]) -> str:
         return f"{present[service]} still has it, but {service} serves only its own build's files."
     entries = ", ".join(f"{n}: {_quoted(f)}" for n, f in {**present, service: folder}.items())
     verb = "change this line of" if present else "add this line to"
-    return f"To keep a release's files, {verb} definition.yml:\nassets: {{{entries}}}"
+    return (
+        f"Only releases with the key keep their files. Before you change more code, {verb} "
+        f"definition.yml, and release it:\nassets: {{{entries}}}"
+    )
 
 
 def _quoted(folder: str) -> str:

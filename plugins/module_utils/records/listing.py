@@ -36,6 +36,9 @@ def _contents(record: Record, before: Record) -> list[str]:
     parts += [str(source)] if source.commit else []
     if record.get("variables"):
         parts.append(f"changed {', '.join(record['variables'])}")
+    for name, count in record.get("replicas", {}).items():
+        if count and before.get("replicas", {}).get(name) not in (None, 0, count):
+            parts.append(f"{name} scaled to {count}")
     return [*parts, ", ".join(versions)] if versions else parts
 
 

@@ -19,6 +19,7 @@ from ...module_utils.records.source import Source
 from ...module_utils.release import changes
 from ...module_utils.release.comparison import Comparison
 from ...module_utils.release.config import StackConfig
+from ...module_utils.stackfile.relay import RELAY
 from ..runtime import git
 from ..runtime.released_work import Clone
 from ..runtime.variables import node_facts
@@ -32,7 +33,8 @@ def record_options(
 ) -> dict[str, Any]:
     """Return the options of history.make_record about sources and variables, if they are known."""
     options: dict[str, Any] = {}
-    if names := changes.changed_variables(comparison.plan):
+    own = {name: entry for name, entry in comparison.plan.items() if name != RELAY}
+    if names := changes.changed_variables(own):
         options["variables"] = names
     inputs = variables.get("preflight_inputs", {}).get("stacks", {}).get(config.name)
     if not inputs or config.scaled:

@@ -14,7 +14,7 @@
           ansible.builtin.include_tasks: clear.yml
           when: stack_plan.work.deploy.clears
 
-        - name: Deploy the new images and values
+        - name: Update the services
           monsterstack.swarm._release_act:
           register: __stack_deployed
           when: stack_plan.work.deploy.in_place

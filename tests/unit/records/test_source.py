@@ -15,8 +15,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.records import 
     listing,
     store,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.records.job_runs import BODIES
-from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import (
+    BODIES,
+    RELEASE_LABEL,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import changes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.comparison import (
     Comparison,
@@ -39,6 +41,7 @@ def recorded(*releases):
         running = {
             name: {"image": image, "replicas": 1, "spec_hash": ""} for name, image in images.items()
         }
+        running["web"]["replicas"] = given.get("web", 1)
         before = records[0] if records else None
         record = history.make_record(number, "shop", running, None, before, **given)
         records.insert(0, history.placed(record, records, given.get("restores", 0)))
@@ -50,6 +53,7 @@ SECOND = {"tag": "2", "commit": NEWER["commit"], "source": NEWER}
 OF_FIX = 'commit ffffffff "Fix the total"'
 RELEASES = {
     "an edit": ([SECOND], 'commit aaaaaaaa "Add a page" with uncommitted edits'),
+    "more replicas": ([{"tag": "1", "web": 3}], f"{OF_FIX}; web scaled to 3"),
     "only values": ([{"tag": "1", "variables": ["A", "B"]}], f"{OF_FIX}; changed A, B"),
     "an older build from a newer checkout": ([{"tag": "1", "commit": NEWER["commit"]}], OF_FIX),
     "a build of unknown sources": ([{"tag": "7", "commit": NEWER["commit"]}], "db 16, web 7"),
@@ -164,6 +168,7 @@ def test_variables_are_recorded_by_name_only(project):
     )
     entry = {"action": "changed", "changes": changes.changed_settings(before, after)["web"]}
     assert options(project, {"web": entry})["variables"] == ["KEY", "NEW", "OLD"]
+    assert "variables" not in options(project, {"edge-relay": entry})
 
 
 @pytest.mark.extended

@@ -191,7 +191,7 @@ def test_the_folder_follows_from_a_url_and_its_file(path, file, folder):
 @pytest.mark.parametrize(
     ("folder", "present", "text"),
     [
-        ("/app/x", {}, "add this line to definition.yml:\nassets: {web: /app/x}"),
+        ("/app/x", {}, "add this line to definition.yml, and release it:\nassets: {web: /app/x}"),
         ("/a, b", {"admin": "/srv"}, 'assets: {admin: /srv, web: "/a, b"}'),
         ("/app/x", {"web": "/app"}, "serves only its own build's files."),
         ("", {}, "name its folder under `assets` in definition.yml."),
