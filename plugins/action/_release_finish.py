@@ -12,7 +12,7 @@ from ..module_utils.engine import lock
 from ..module_utils.model.codec import decode, encode
 from ..module_utils.model.redaction import masked_lines
 from ..module_utils.records import job_runs
-from ..module_utils.records.stored import BODIES, WATCHED
+from ..module_utils.records.stored import WATCHED
 from ..module_utils.registry.expiry import Expiry
 from ..module_utils.registry.retention import KEEP_DAYS
 from ..module_utils.release import reminders, unjudged
@@ -198,13 +198,13 @@ class ActionModule(StackAction):
             **({"debug_page": True} if outcome.hides_debug_page else {}),
             **release_source.record_options(request.config, self._comparison, self.variables),
             **({"job_images": jobs} if jobs else {}),
-            **({"keeps_jobs": True} if request.config.scaled else {}),
+            **({"inherits": job_runs.BODIES} if request.config.scaled else {}),
             **({"jobs": ran} if (ran := outcome.jobs_run(plan)) else {}),
             **({"backup": plan.prepare.backup} if plan.prepare.backup else {}),
             "stack": outcome.stack,
             "tag": outcome.tag,
             "verdict": outcome.verdict.value,
-            "compose": {**self._comparison.compose, **({BODIES: bodies} if jobs else {})},
+            "compose": {**self._comparison.compose, **({job_runs.BODIES: bodies} if jobs else {})},
             "given_sha256": self._comparison.given_sha256,
             "secrets": self._secret_names,
             "restores": request.config.recorded,

@@ -7,8 +7,8 @@ import click
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import containers
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import passwords
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.job_runs import BODIES
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import (
-    BODIES,
     Record,
     current_record,
 )

@@ -12,6 +12,9 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from .stored import Record
 
+# This key of a record's file has the jobs' settings, so they are as private as the services'.
+BODIES = "x-monsterstack-job-services"
+
 
 def ahead_of(number: int, records: Sequence[Record]) -> list[Record]:
     """Return the releases that ran jobs after the code of release `number` had run its own.

@@ -16,7 +16,6 @@ from ..stackfile import objects
 from . import history
 from .migration import read_migrated
 from .stored import (
-    BODIES,
     RELEASE_LABEL,
     VERDICT_LABEL,
     WATCHED,
@@ -79,9 +78,9 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
     # After a failed release, the last record has other files than those that run.
     good = current_record(records) or {}
     of_files = {key: params.get(key) or good.get(key) for key in history.OF_FILES}
-    document, bodies = params["compose"], (good.get("compose") or {}).get(BODIES)
-    if bodies and params.get("keeps_jobs"):
-        document = {**document, BODIES: bodies}
+    document, key = params["compose"], params.get("inherits", "")
+    if inherited := (good.get("compose") or {}).get(key):
+        document = {**document, key: inherited}
     new = history.make_record(
         (last["number"] if last else 0) + 1,
         stack,

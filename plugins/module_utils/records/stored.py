@@ -22,8 +22,6 @@ MOVED_LABEL, LOST_LABEL, LOST = f"{RELEASE_LABEL}.moved", f"{RELEASE_LABEL}.lost
 # A release that has failed after its run had ended gets its verdict in this label.
 VERDICT_LABEL = f"{RELEASE_LABEL}.verdict"
 WATCHED = "watched"  # only a good release whose run skipped the watch has this key, as false
-# This key of a record's file has the jobs' settings, so they are as private as the services'.
-BODIES = "x-monsterstack-job-services"
 # A record keeps this many retired images, for nodes that still have them.
 RETIRED_KEPT = 200
 

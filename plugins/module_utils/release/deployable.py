@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from ..model.api import Api
-from ..records.stored import BODIES
+from ..records.job_runs import BODIES
 from ..stackfile import compose
 
 

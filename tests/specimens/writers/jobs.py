@@ -4,8 +4,7 @@ import json
 import sys
 from pathlib import Path
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.records import store
-from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import BODIES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records import job_runs, store
 
 
 class Engine:
@@ -26,7 +25,7 @@ class Engine:
 engine = Engine()
 for number, verdict in enumerate(["converged", "failed"], 1):
     job = {"image": f"migrations:{number}", "environment": {"PASSWORD": "sesame"}}
-    document = {"services": {"web": {"image": f"web:{number}"}}, BODIES: {"migrate": job}}
+    document = {"services": {"web": {"image": f"web:{number}"}}, job_runs.BODIES: {"migrate": job}}
     params = dict.fromkeys(("tag_from", "scale", "given_sha256"))
     params |= {"stack": "shop", "compose": document, "tag": str(number), "verdict": verdict}
     params |= {"who": "ann", "secrets": [], "keep": 10, "job_images": {"migrate": job["image"]}}

@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import passwords
-from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import BODIES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.job_runs import BODIES
 from monsterstack.live import one_off, task_template
 from monsterstack.live.recorded import History
 

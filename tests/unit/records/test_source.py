@@ -15,10 +15,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.records import 
     listing,
     store,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import (
-    BODIES,
-    RELEASE_LABEL,
-)
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.job_runs import BODIES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import changes
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release.comparison import (
     Comparison,
@@ -102,7 +100,8 @@ def test_only_a_scaled_release_keeps_the_settings_of_the_jobs(keeps_jobs):
     data = json.dumps({**first["record"], "compose": document | {BODIES: jobs}}).encode()
     spec = {"Name": "any", "Labels": {RELEASE_LABEL: "1"}, "Data": base64.b64encode(data).decode()}
     configs.append({"ID": "id", "Spec": spec})
-    second = store.record(engine, options | {"compose": document, "keeps_jobs": keeps_jobs}, True)
+    options |= {"inherits": BODIES} if keeps_jobs else {}
+    second = store.record(engine, options | {"compose": document}, dry=True)
     assert (second["record"]["compose_sha256"] == first["record"]["compose_sha256"]) is keeps_jobs
 
 
