@@ -1,6 +1,6 @@
 ---
 cluster:
-default: "4d06cd07"
+default: "24a86645"
 hosts:
 monitoring:
 one-server:
