@@ -377,7 +377,7 @@ class ActionModule(ActionBase):
             remarks=list(self._remarks()),
         )
         found = credentials_plan.make(self._loader, context, request)
-        # A run that only reads, or moves nodes, needs no credentials.
+        # Missing or wrong credentials stop only a teardown, and a playbook that uses them.
         self._report_credentials(found, rejects=ending or flag(values, "preflight_credentials"))
         self._register(preflight_credentials_plan=found)
 

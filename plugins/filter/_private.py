@@ -1,6 +1,9 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The private filters. Ansible loads this file in every run, so its imports must be cheap."""
+"""The filters that only this collection's tasks use.
+
+Ansible loads this file in every run, so a slow import here delays every command.
+"""
 
 # ansible-doc shows this text for each filter of the file.
 DOCUMENTATION = r"""
@@ -135,14 +138,14 @@ def firewall_rules(nodes: list[str], **more: Any) -> str:
 
 
 def held(text: str, holds: Mapping[str, Mapping[str, Any]]) -> str:
-    """Return a normalised stack file with each service's temporary settings for an outage."""
+    """Return the stack file with the settings that its services have while a node is down."""
     return held_text(text, {name: Hold(**hold) for name, hold in holds.items()})
 
 
 def load_plan(
     origin: Api, request: Api, volumes: Api, hosts: Api, found: Api, snapshots: list[Api]
 ) -> dict[str, Any]:
-    """Decide which data of the stack `origin` an instance gets, in the form of a restore's plan."""
+    """Plan a `volume load`: which backups of the stack `origin` are restored into an instance."""
     planner = partial(instance_data.plan, instance_data.Origin(**origin))
     return restores.plan_from_results(request, volumes, hosts, found, snapshots, [], planner)
 

@@ -173,7 +173,7 @@ def _of_registry(
         user, host = (values.get(n, defaults[n]) for n in ("registry_user", "registry_host"))
         found[LOGIN] = registry_htpasswd(user, password, f"{key}{host}")
         if not credentials.matches({REGISTRY: {LOGIN: found[LOGIN]}}, key, use):
-            # Version 1 hashed every password at the higher cost. site.yml replaces that line.
+            # A registry of version 1 has a slower hash of this password, until site.yml runs.
             found[LOGIN] = htpasswd(user, password, f"{key}{host}")
     return found
 

@@ -86,7 +86,7 @@ class Request:
     stack_folders: Sequence[str] = ()
     known_variables: Sequence[str] = ()
 
-    # For the stage `hosts`.
+    # The stage `hosts` compares these with the hosts' facts.
     compose: Mapping[str, Any] | None = None
     address_pool: Sequence[str] = ()
     subnet_size: int = 24
@@ -94,7 +94,7 @@ class Request:
     guest: bool = False
     route_hosts: Sequence[str] = ()
 
-    # For the stage `together`: each stack's `Outcome.services`.
+    # The stage `together` checks that all stacks fit at once, from each one's `Outcome.services`.
     stacks: Mapping[str, Any] = field(default_factory=dict)
 
 
@@ -288,7 +288,7 @@ def _template_error(problem: BaseException, template: str) -> str:
 
 
 def _demands(document: Mapping[str, Any] | None) -> dict[str, Any]:
-    """Return the services for the stage `together`, without their secret environments."""
+    """Return what the services need of the cluster, and none of their secret values."""
     services = (document or {}).get("services")
     if not isinstance(services, Mapping):
         return {}
@@ -307,7 +307,7 @@ def _inputs(
     for host in hosts:
         found[host.name] = {}
         for name in host.variables.intersection(names):
-            # The role itself validates a value that depends on the role's own variables.
+            # A value that uses a role's defaults cannot be evaluated yet. That role checks it.
             with suppress(AnsibleError):
                 found[host.name][name] = hostvars[host.name][name]
     return found
