@@ -2,6 +2,7 @@
 
 import ctypes
 import dataclasses
+import math
 import os
 import shutil
 import socket
@@ -9,6 +10,7 @@ import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from itertools import combinations
+from unittest import mock
 
 import pytest
 
@@ -32,6 +34,18 @@ PORTS = "udp dport { 4789, 7946 } accept"
 STATE = "ct state established accept"
 NO_RULE = f"{STATE}; {PORTS}"
 RULE = f"{NO_RULE}; meta l4proto esp accept"
+
+
+class Clock:
+    """Advances with the slowest node's bursts, so that a delayed thread is no blocked path."""
+
+    interval = 1 / 64  # exact in binary, so the sums are too
+
+    def __init__(self, nodes):
+        self.times = dict.fromkeys(nodes, 0.0)
+
+    def monotonic(self):
+        return min(self.times.values())
 
 
 class Node:
@@ -59,12 +73,23 @@ class Node:
 
         self.call(send)
 
-    def checkup(self, others, seconds):
-        exchange = packets.Exchange(self.address, [one.address for one in others], 4789, 1500)
-        exchange.interval, exchange.linger = 0.02, 0.2
+    def checkup(self, others, seconds, clock):
+        node = self
+
+        class Exchange(packets.Exchange):
+            interval, linger = clock.interval, 0.25
+
+            def _send(self, *arguments):
+                super()._send(*arguments)
+                clock.times[node] += self.interval
+
+        exchange = Exchange(self.address, [one.address for one in others], 4789, 1500)
         for peer in exchange.peers.values():
             peer.gossip = int(self.hears_gossip)  # no engine runs here
-        heard = exchange.run(seconds)
+        try:
+            heard = exchange.run(seconds)
+        finally:
+            clock.times[self] = math.inf
         peers = {one.name: dataclasses.asdict(heard[one.address]) | {"tcp": {}} for one in others}
         return {"peers": peers}
 
@@ -89,10 +114,13 @@ def connect():
 
 def diagnose(nodes, seconds=1.0, encrypted=True):
     """Return the findings, each up to its first comma after the place."""
-    running = {
-        node.name: node.thread.submit(node.checkup, set(nodes) - {node}, seconds) for node in nodes
-    }
-    checkups = {name: future.result() for name, future in running.items()}
+    clock = Clock(nodes)
+    with mock.patch.object(packets, "time", clock):
+        running = {
+            node.name: node.thread.submit(node.checkup, set(nodes) - {node}, seconds, clock)
+            for node in nodes
+        }
+        checkups = {name: future.result() for name, future in running.items()}
     case = Case([], checkups, {}, 0, joined=Joined(encrypted, 1500))
     findings = check_paths(case, Explained())
     return [f"{one.level} {one.where}: {one.problem.partition(',')[0]}" for one in findings]
