@@ -146,7 +146,9 @@ def test_another_registry_password_needs_consent_and_restarts_no_task(stack, und
     repository = f"{REGISTRY}/beside/{(stack.folder / 'web/mark').read_text()}"
     manager.run("docker service scale --detach beside_web=0")
     until(lambda: not home.run("docker ps -q --filter name=beside_web"), 60, "no task")
-    home.run("docker ps -aq --filter name=beside_web | xargs -r docker rm -f")
+    # The removal fails while Swarm is removing the same container.
+    remove = "docker ps -aq --filter name=beside_web | xargs -r docker rm -f"
+    until(lambda: not home.run(remove), 60, "no container")
     home.run(f"docker images -q {repository} | xargs docker rmi -f")
     manager.run("docker service scale --detach beside_web=1")
     until(lambda: stack.node() == home, 60, "the worker pulls the image")
