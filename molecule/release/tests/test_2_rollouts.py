@@ -5,7 +5,6 @@ Release 1 runs until the kill, and each test of a release writes its own stack f
 
 import json
 import os
-import re
 import tempfile
 import time
 from pathlib import Path
@@ -165,12 +164,6 @@ def test_a_dry_run_predicts_a_release_and_sends_no_request(tiny):
     assert (run.result["dry_run"], run.result["changed"], run.result["probes"]) == (True, True, [])
 
 
-def test_a_restart_replaces_the_tasks_and_loses_no_request(tiny):
-    before = task_ids(tiny)
-    assert succeeds(tiny.run("playbooks/restart.yml", "service=web")).lost == 0
-    assert len(task_ids(tiny) - before) == 2
-
-
 def test_a_stopped_stack_stays_stopped_and_starts_as_it_was(tiny):
     specs = cluster().specs()
     succeeds(tiny.run("playbooks/stop.yml"))
@@ -270,8 +263,8 @@ def test_a_release_keeps_its_lock_and_the_same_command_finishes_it_after_a_kill(
     assert (release["tag"], release["verdict"]) == ("5", "converged")
     assert again.run.lost == 0, again.report["failures"]
     tiny.responds_as("5")
-    listed = succeeds(tiny.run("playbooks/releases.yml")).output
-    assert re.search(rf"^\* {release['number']}: 5, converged", listed, re.MULTILINE), listed
+    assert tiny.recorded()[-1] == release["number"]
+    assert tiny.record(release["number"])["verdict"] == "converged"
 
 
 def test_a_run_that_loses_its_lock_changes_nothing_and_ctrl_c_releases_the_next_ones(

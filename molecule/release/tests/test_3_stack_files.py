@@ -124,19 +124,20 @@ def test_a_data_folder_is_pinned_and_the_images_volume_gets_a_name(stack):
     assert sources["/state"].startswith("beside_web-state")
 
 
-def test_another_registry_password_needs_consent_and_restarts_no_task(stack, undo):
+def test_another_registry_password_needs_consent_and_restarts_no_task(stack):
     manager, home = cluster().managers[0], stack.node()
     htpasswd = "docker secret ls --format '{{.Name}}' | grep ^registry_htpasswd_"
     tasks, former = cluster().stack_tasks("beside"), manager.run(htpasswd).split()
 
-    # The cluster keeps the new password, whatever becomes of the test.
-    undo(cluster().playbook, "site.yml", "-e", "new_credentials=true")
     (cluster().credentials / "registry_password").write_text(secrets.token_hex(16) + "\n")
-    # The run cannot tell this from an older copy of the directory.
-    rejected = stack.run("site.yml")
-    assert (rejected.code != 0, rejected.changed) == (True, 0), rejected.output
-    assert "registry_password" in rejected.errors
-    stack.succeed(new_credentials=True)
+    try:
+        # The run cannot tell this from an older copy of the directory.
+        rejected = stack.run("site.yml")
+        assert (rejected.code != 0, rejected.changed) == (True, 0), rejected.output
+        assert "registry_password" in rejected.errors
+    finally:
+        # The later tests need a cluster that has the new password.
+        stack.succeed(new_credentials=True)
     assert cluster().stack_tasks("beside") == tasks
     (now,) = manager.run(htpasswd).split()
     assert now not in former

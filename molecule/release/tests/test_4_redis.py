@@ -96,9 +96,6 @@ def test_a_rotation_replaces_the_password_and_loses_no_request_and_no_data(stack
     for value, is_right in ((new, True), (old, False)):
         response = inside(stack, "redis", f"REDISCLI_AUTH={value} redis-cli -e ping 2>&1 || :")
         assert ("PONG" in response) == is_right
-    status = stack.run("playbooks/status.yml")
-    assert status.code == 0, status.output
-    assert [one for one in status.result["drift"] if one["stack"] == stack.name] == []
 
 
 def test_status_and_doctor_name_a_variable_that_was_set_by_hand_but_not_its_value(stack, tmp_path):
@@ -106,8 +103,10 @@ def test_status_and_doctor_name_a_variable_that_was_set_by_hand_but_not_its_valu
     change = f"--env-add TOKEN={typed} --label-add note={typed}"
     cluster().managers[0].run(f"docker service update --quiet {change} {stack.name}_web")
     status = stack.run("playbooks/status.yml", f"page={page}")
+    assert status.code == 0, status.output
     doctor = Doctor(*stack.words("-vvv"))
     for run in (status, doctor.run):
+        # The rotation before has left no drift of its own.
         (found,) = (one for one in run.result["drift"] if one["stack"] == stack.name)
         assert set(found["keys"]) == {"environment TOKEN", "deploy.labels note"}
         assert typed not in run.output + json.dumps(run.result)

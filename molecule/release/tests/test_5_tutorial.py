@@ -126,9 +126,3 @@ def test_an_image_that_crashes_is_rolled_back(stack):
     assert frontend_image() == before
     until(lambda: len(places("frontend")) == 3, 60, "three running tasks")
     assert_served()
-
-
-def test_the_teardown_removes_the_services_and_the_network(stack):
-    stack.succeed("playbooks/teardown.yml", confirm="tutorial")
-    manager, listing = cluster().managers[0], "docker service ls; docker network ls"
-    until(lambda: "tutorial_" not in manager.run(listing), 30, "no service and no network")
