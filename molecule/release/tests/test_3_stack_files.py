@@ -124,19 +124,20 @@ def test_a_data_folder_is_pinned_and_the_images_volume_gets_a_name(stack):
     assert sources["/state"].startswith("beside_web-state")
 
 
-def test_another_registry_password_needs_consent_and_restarts_no_task(stack, undo):
+def test_another_registry_password_needs_consent_and_restarts_no_task(stack):
     manager, home = cluster().managers[0], stack.node()
     htpasswd = "docker secret ls --format '{{.Name}}' | grep ^registry_htpasswd_"
     tasks, former = cluster().stack_tasks("beside"), manager.run(htpasswd).split()
 
-    # The cluster keeps the new password, whatever becomes of the test.
-    undo(cluster().playbook, "site.yml", "-e", "new_credentials=true")
     (cluster().credentials / "registry_password").write_text(secrets.token_hex(16) + "\n")
-    # The run cannot tell this from an older copy of the directory.
-    rejected = stack.run("site.yml")
-    assert (rejected.code != 0, rejected.changed) == (True, 0), rejected.output
-    assert "registry_password" in rejected.errors
-    stack.succeed(new_credentials=True)
+    try:
+        # The run cannot tell this from an older copy of the directory.
+        rejected = stack.run("site.yml")
+        assert (rejected.code != 0, rejected.changed) == (True, 0), rejected.output
+        assert "registry_password" in rejected.errors
+    finally:
+        # The later tests need a cluster that has the new password.
+        stack.succeed(new_credentials=True)
     assert cluster().stack_tasks("beside") == tasks
     (now,) = manager.run(htpasswd).split()
     assert now not in former
@@ -146,7 +147,9 @@ def test_another_registry_password_needs_consent_and_restarts_no_task(stack, und
     repository = f"{REGISTRY}/beside/{(stack.folder / 'web/mark').read_text()}"
     manager.run("docker service scale --detach beside_web=0")
     until(lambda: not home.run("docker ps -q --filter name=beside_web"), 60, "no task")
-    home.run("docker ps -aq --filter name=beside_web | xargs -r docker rm -f")
+    # The removal fails while Swarm is removing the same container.
+    remove = "docker ps -aq --filter name=beside_web | xargs -r docker rm -f"
+    until(lambda: not home.run(remove), 60, "no container")
     home.run(f"docker images -q {repository} | xargs docker rmi -f")
     manager.run("docker service scale --detach beside_web=1")
     until(lambda: stack.node() == home, 60, "the worker pulls the image")
