@@ -44,7 +44,6 @@ REPORTS = {
     "audit.yml": (["table={out}/cis.md"], r"\d+ pass.* on m1, w1, w2, w3"),
     "doctor.yml": (["report={out}/doctor.json"], "4 of 4 nodes checked"),
     "help.yml": ([], "builds and releases a new version of a stack"),
-    "link.yml": ([], "The site of kiosk is open: it has no link"),
     "lint.yml": (["report={out}/lint.json"], "The stack kiosk with 2 services.*no errors"),
     "locks.yml": ([], "Nobody has a lock"),
     "logs.yml": (["service=store"], "Nothing matches in the logs of store"),
@@ -115,6 +114,17 @@ def test_a_dry_run_runs_no_command_and_sends_no_request(check, tmp_path):
     dry_run(check, "exec.yml", variables=["service=store", 'cmd="rm /data/kept"'])
     dry_run(check, "probe.yml", variables=["duration=2", "probe_dir={out}"])
     assert not list((tmp_path / "out").iterdir())
+
+
+def test_a_dry_run_finds_no_link_for_an_open_site(check, undo):
+    """link.yml rejects a stack without a route. This cluster has no edge, so the test adds one."""
+    labels = {"traefik.enable": "true", "traefik.http.routers.kiosk.rule": "Host(`kiosk.local`)"}
+    manager, update = cluster().managers[0], f"docker service update --detach {kiosk.WEB}"
+    undo(manager.run, update + "".join(f" --label-rm {name}" for name in labels))
+    manager.run(update + "".join(f" --label-add '{name}={text}'" for name, text in labels.items()))
+    run = dry_run(check, "link.yml", "--forks", "2")
+    assert_prints(run, "The site of kiosk is open: it has no link")
+    assert run.changed == 0
 
 
 def test_a_dry_run_leaves_a_stopped_service_stopped(check):
