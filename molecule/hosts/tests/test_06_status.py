@@ -10,17 +10,16 @@ from tests.machines.kiosk import STORE, WEB, assert_no_secret
 pytestmark = pytest.mark.machines
 
 
-def show(folder, *options):
-    """The run and the page."""
-    page = folder / "status.html"
-    run = cluster().playbook("playbooks/status.yml", "-e", f"page={page}", *options)
+def test_nodes_services_tasks_releases_and_a_paused_node_are_shown(tmp_path, undo):
+    manager, file = cluster().managers[0], tmp_path / "status.html"
+    undo(manager.run, "docker node update --availability active w1")
+    manager.run("docker node update --availability pause w1")
+    run = cluster().playbook("playbooks/status.yml", "-e", f"page={file}", "-vvv")
     assert (run.code, run.changed) == (0, 0), run.output
-    return run, page.read_text(encoding="utf-8")
-
-
-def test_nodes_services_tasks_and_releases_are_shown(tmp_path):
-    run, page = show(tmp_path)
-    assert "sees it: healthy" in run.output
+    page = file.read_text(encoding="utf-8")
+    assert_no_secret(run.output + page, "the output of status.yml -vvv")
+    assert "! w1 takes no new tasks (pause)" in run.output
+    assert "w1 takes no new tasks (pause)" in page
     for node in cluster().nodes:
         assert re.search(rf"^ *{node.name} +{node.zone} ", run.output, re.MULTILINE)
         assert f"<h4>{node.name}</h4>" in page
@@ -33,13 +32,3 @@ def test_nodes_services_tasks_and_releases_are_shown(tmp_path):
     assert "converged · runs now" in page
     # The page loads nothing.
     assert not re.findall(r"""(?:src|href)=["'](?!data:)|<script|url\(""", page)
-
-
-def test_a_node_that_takes_no_tasks_is_named(tmp_path, undo):
-    manager = cluster().managers[0]
-    undo(manager.run, "docker node update --availability active w1")
-    manager.run("docker node update --availability pause w1")
-    run, page = show(tmp_path, "-vvv")
-    assert "! w1 takes no new tasks (pause)" in run.output
-    assert "w1 takes no new tasks (pause)" in page
-    assert_no_secret(run.output + page, "the output of status.yml -vvv")

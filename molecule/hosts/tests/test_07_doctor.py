@@ -13,19 +13,6 @@ from tests.machines.walls import DATA_PORT, PAGE, SSH, exposed, private
 pytestmark = pytest.mark.machines
 
 
-@pytest.mark.read_only
-def test_a_healthy_cluster_has_no_error():
-    doctor = Doctor("-vvv")
-    assert (doctor.errors, doctor.run.changed) == ([], 0)
-    assert doctor.report["checked"] == ["m1", "w1", "w2", "w3"]
-    assert_no_secret(doctor.run.output, "the output of doctor.yml -vvv")
-    losses = {loss["node"]: loss for loss in doctor.report["node_loss"]}
-    assert [name for name, loss in losses.items() if loss["loses_quorum"]] == ["m1"]
-    for service in ("registry", STORE):
-        outages = losses[cluster().tasks(service)[0]["Node"]]["outages"]
-        assert (service, "stops") in [(one["service"], one["outcome"]) for one in outages], losses
-
-
 def test_a_firewall_between_two_nodes_is_named(undo):
     w1 = cluster().node("w1")
     drop = f"add rule inet harm in ip saddr {private('m1')}"
@@ -90,7 +77,20 @@ def test_lost_endpoints_are_named_and_the_advice_keeps_the_data(undo):
     ((home, new),) = cluster().containers(STORE)
     assert new != store
     assert home.run(f"docker exec {new} cat /data/kept") == "yes\n"
-    assert Doctor().errors == []
+
+
+@pytest.mark.read_only
+def test_the_mended_cluster_has_no_error():
+    """This also shows that the advice in the last test has brought the endpoints back."""
+    doctor = Doctor("-vvv")
+    assert (doctor.errors, doctor.run.changed) == ([], 0)
+    assert doctor.report["checked"] == ["m1", "w1", "w2", "w3"]
+    assert_no_secret(doctor.run.output, "the output of doctor.yml -vvv")
+    losses = {loss["node"]: loss for loss in doctor.report["node_loss"]}
+    assert [name for name, loss in losses.items() if loss["loses_quorum"]] == ["m1"]
+    for service in ("registry", STORE):
+        outages = losses[cluster().tasks(service)[0]["Node"]]["outages"]
+        assert (service, "stops") in [(one["service"], one["outcome"]) for one in outages], losses
 
 
 def test_a_host_that_is_off_is_named_and_boots_with_its_firewall(undo):

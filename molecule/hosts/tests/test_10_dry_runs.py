@@ -21,7 +21,6 @@ CHANGES = {
     "backup.yml": (["backup_dir={out}"], "Downtime while the engine of m1 is stopped"),
     "export_credentials.yml": (["export_file={out}/vault.yml"], "would get .*secret_key"),
     "init.yml": (["dir={out}/shop"], "would create .*hosts.yml"),
-    "maintenance.yml": (["do=reboot", "node=w1"], "w1: a dry run did nothing"),
     "node_remove.yml": (["node=w2"], r"w2 \(.*\): would be removed from the swarm"),
     "registry_prune.yml": ([], "registry: would remove .*web"),
     "restart.yml": ([], "store: would be restarted"),

@@ -76,7 +76,10 @@ def test_pending_work_is_shown_and_only_its_node_is_patched(w1, undo, tmp_path):
     status = succeed("playbooks/status.yml", "-e", f"page={tmp_path}/status.html")
     assert re.search(rf"(?m)^ *w1 .*reboot.*{ORDINARY}", status.output), status.output
 
-    assert ORDINARY in dry_run(cluster().playbook, *PATCH).text
+    plan = dry_run(cluster().playbook, *PATCH)
+    assert ORDINARY in plan.text
+    assert "w1: a dry run did nothing" in plan.text
+    assert plan.changed, plan.output
     assert set(versions(w1).values()) == {"1"}
     undo(wait_until_whole)
     assert succeed(*PATCH).lost == 0
