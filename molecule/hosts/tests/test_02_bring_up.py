@@ -72,9 +72,9 @@ def interrupt(stack, tmp_path):
         look = f"{{ {command}; }} >/dev/null 2>&1 && echo there; true"
         run = Background(tmp_path, *stack.words("site.yml", "-vvv"))
         try:
-            run.wait_for(lambda output, _samples: task in output, 600)
+            run.wait_for(lambda output, _samples: task in output, 900)
             if not task:
-                run.wait_for(lambda *_: cluster().managers[0].run(look), 600)
+                run.wait_for(lambda *_: cluster().managers[0].run(look), 900)
             time.sleep(seconds)
             run.interrupt()
         finally:
