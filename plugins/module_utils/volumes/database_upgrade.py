@@ -119,7 +119,8 @@ def place_of(launch: Launch, environment: Mapping[str, str], running: Sequence[s
     if not (version and version.server is Server.POSTGRES and data):
         raise UpgradeError(f"{launch.image} is not PostgreSQL's official image, or built on it.")
     above = [path for path in launch.volumes if mounts.is_within(data, path)]
-    if not above or launch.volumes[target := max(above, key=len)] not in running:
+    target = max(above, key=len, default="")
+    if not above or launch.volumes[target] not in running:
         raise UpgradeError(
             f"{version} keeps its data in {data}. In the stack file, mount the service's present "
             "named volume there or above: for 18 and later at /var/lib/postgresql."

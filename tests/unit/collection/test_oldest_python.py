@@ -1,7 +1,7 @@
 """Modules run on Python 3.9, the system's own on Rocky and Alma 9.
 
-ruff checks the syntax. These are the newer features that it lets pass; the scenario
-`distributions` runs the modules on a real 3.9.
+ruff checks the syntax. These are the newer features that it lets pass; the suite `hosts` runs
+many of the modules on a real 3.9.
 """
 
 import ast
@@ -23,6 +23,8 @@ def too_new(source):
         name = node.name if isinstance(node, ast.alias) else getattr(node, "attr", None)
         if name in NEWER_NAMES:
             found.append(name)
+        if isinstance(node, ast.Subscript) and isinstance(node.slice, ast.NamedExpr):
+            found.append(":= as an index")
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Name):
             newer = NEWER_KEYWORDS.get(node.func.id, ())
             found += [keyword.arg for keyword in node.keywords if keyword.arg in newer]
@@ -32,7 +34,8 @@ def too_new(source):
 
 
 @pytest.mark.parametrize(
-    "source", ["zip(a, strict=True)", "isinstance(a, int | str)", "from datetime import UTC"]
+    "source",
+    ["zip(a, strict=True)", "isinstance(a, int | str)", "from datetime import UTC", "a[b := 1]"],
 )
 def test_newer_features_are_found(source):
     assert too_new(source)
