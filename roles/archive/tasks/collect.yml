@@ -6,6 +6,13 @@
     keep_days: "{{ registry_keep_days | default(omit) }}"
   when: archive_prune_registry | length > 0 and 'registry_data' in __archive_looked.volumes | map(attribute='name')
 
+- name: Collect | Predict the backup
+  monsterstack.swarm.say:
+    lines: "{{ archive_folder }} would get a new backup."
+  changed_when: true
+  run_once: true
+  when: ansible_check_mode
+
 - name: Collect | Copy and encrypt
   when: not ansible_check_mode
   block:

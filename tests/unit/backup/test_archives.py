@@ -168,9 +168,11 @@ def test_managers_that_a_killed_backup_left_unlocked_are_locked_again(
 
 
 @pytest.mark.extended
-def test_a_dry_run_of_a_backup_copies_nothing(tmp_path: Path) -> None:
+def test_a_dry_run_of_a_backup_reports_a_change_and_copies_nothing(tmp_path: Path) -> None:
     backup = Backup(tmp_path, "--check")
     assert backup.done.code == 0, backup.done.output
+    assert re.findall(r"changed=([1-9]\d*)", backup.done.output) == ["1"]
+    assert f"{backup.folder} would get a new backup" in backup.done.output
     assert backup.order == ["taken", "released"]
     assert backup.files == [".collected"]
 

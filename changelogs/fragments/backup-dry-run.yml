@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - A dry run of ``backup.yml`` reported no change.
