@@ -68,7 +68,7 @@ def clock(tmp_path_factory):
     web["deploy"]["mode"] = "global"
     tick = service(f"{FOLDER}:/out", on=f"node.hostname == {home.name}", command=["sh", "-c", TICK])
     stack.write({"web": web, "tick": tick}, {}, schedule={"tick": {"when": "* * * * *"}})
-    stack.succeed("rolling_update.yml", tag="1")
+    stack.succeed("rolling_update.yml")
     yield stack
     stack.succeed("playbooks/teardown.yml", confirm="clock", volumes=True)
     runs = "docker service ls -qf label=monsterstack.swarm.job.stack=clock"
