@@ -9,3 +9,6 @@ bugfixes:
   - >-
     ``scale`` changes only the replicas of the running release. It used to release every edit of the stack's files and values,
     even one that a rollback had undone. A stack with a template is still rendered again.
+  - >-
+    The next deploy no longer undoes a ``scale`` from an older clone, or one that a rollback from such a clone has followed.
+    A release now records its configured counts, so a deploy that only writes the scaled count into the stack file is a release too.

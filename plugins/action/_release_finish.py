@@ -199,6 +199,7 @@ class ActionModule(StackAction):
             **release_source.record_options(request.config, self._comparison, self.variables),
             **({"job_images": jobs} if jobs else {}),
             **({"inherits": job_runs.BODIES} if request.config.scaled else {}),
+            **({} if request.config.is_from_record else {"configured": request.config.configured}),
             **({"jobs": ran} if (ran := outcome.jobs_run(plan)) else {}),
             **({"backup": plan.prepare.backup} if plan.prepare.backup else {}),
             "stack": outcome.stack,

@@ -400,9 +400,10 @@ def _plan_from_facts(
     request: ReleaseRequest, text: str, standing: Mapping[str, Any] | None
 ) -> dict[str, Any] | None:
     """Return the task's result if host_info has already compared this stack file, else None."""
-    if not standing or request.config.recreate or request.config.repeats_jobs:
+    config = request.config
+    if not standing or config.recreate or config.repeats_jobs or config.recounted:
         return None
-    config, comparison = request.config, decode(Comparison, standing)
+    comparison = decode(Comparison, standing)
     digest = given_sha256(text, config.before, config.volumes, config.schedule, config.outside)
     relay_moves = comparison.relay_nodes not in ("", (config.edge or {}).get("nodes"))
     if relay_moves or comparison.given_sha256 != digest:

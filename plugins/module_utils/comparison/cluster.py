@@ -103,6 +103,7 @@ class Options:
     restores: bool = False  # the text is a recorded release
     is_rollback: bool = False  # it has none of today's values either
     is_scale: bool = False  # today's `volumes` do not change it
+    recounted: Sequence[str] = ()  # see StackConfig
     schedule: Api = field(default_factory=dict)  # as in definition.yml
     is_preview: bool = False
     encrypts: bool = False  # new networks are encrypted
@@ -518,6 +519,9 @@ def _compare_document(
     good = current_record(view.records)
     lines = [f"{url} gave 5xx, and is requested again" for url in unjudged.failing_urls(good)]
     lines += filter(None, [late_failure(view.records)])
+    # A new count that already runs needs a record too, because the next scale starts from it.
+    if not (needed or options.restores):
+        lines += [f"{name}: its new configured count is recorded" for name in options.recounted]
     needed = needed or bool(lines)
     lines += jobs.order_lines(document, steps, entries) + jobs.lines(steps)
     waiting = _waiting(view, entries)

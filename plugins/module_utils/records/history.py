@@ -8,6 +8,7 @@ import copy
 import hashlib
 import json
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from typing import Any
 
 from ..engine.client import IMAGE_LABEL, short_name
@@ -203,6 +204,16 @@ def short_image(image: str) -> str:
     return f"{reference.name.rpartition('/')[2]}:{reference.tag or 'latest'}{digest}"
 
 
+def configured_counts(settings: Api) -> dict[str, int]:
+    """Return the replicas that a stack's settings have, by service."""
+    counts = {}
+    for name, body in settings.items():
+        # The compose file's parser reports an invalid value and its place.
+        with suppress(KeyError, TypeError, ValueError):
+            counts[name] = int(body["replicas"])
+    return counts
+
+
 def kept_scale(
     settings: Api, recorded: Mapping[str, Api], asked: Mapping[str, int]
 ) -> dict[str, dict[str, int]]:
@@ -212,13 +223,7 @@ def kept_scale(
     applies until the inventory's count changes, because that change is the newer decision.
     """
     kept: dict[str, dict[str, int]] = {}
-    for name, body in settings.items():
-        if not isinstance(body, Mapping) or "replicas" not in body:
-            continue
-        try:
-            configured = int(body["replicas"])
-        except (TypeError, ValueError):
-            continue  # the compose file's parser reports the invalid value and its place
+    for name, configured in configured_counts(settings).items():
         known = recorded.get(name)
         if name in asked:
             if int(asked[name]) != configured:

@@ -103,9 +103,11 @@ def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, An
     )
     new |= {key: params[key] for key in ("jobs", "backup", "pages") if params.get(key)}
     new |= {} if params.get(WATCHED, True) else {WATCHED: False}
-    # A rollback keeps the vault's revision, so that an older clone stays rejected.
-    if revision := params.get("revision", good.get("revision")):
-        new["revision"] = revision
+    # A rollback keeps the vault's revision, so that an older clone stays rejected. It keeps the
+    # configured counts too, because it keeps the replicas.
+    for key in ("revision", "configured"):
+        if value := params.get(key, good.get(key)):
+            new[key] = value
     new = history.placed(new, records, params.get("restores", 0))
     known = history.known_as(new, records)
     if known:

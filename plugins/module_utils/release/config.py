@@ -87,6 +87,8 @@ class StackConfig:
 
     # The record.
     scale: dict[str, dict[str, int]] = field(default_factory=dict)
+    configured: dict[str, int] = field(default_factory=dict)  # the replicas without `scale`
+    recounted: list[str] = field(default_factory=list)  # services whose configured count is new
     tag_from: dict[str, Any] = field(default_factory=dict)
     pipeline: int = 0
 

@@ -12,14 +12,13 @@ from .values_only import running_inputs
 
 
 def from_record(stack: str, running: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the last good release's substitutes for the files: `scale`, and `recorded_secrets`
+    """Return the last good release's substitutes for the files: `recorded_secrets`
     (names in Swarm by short name). `running` is the result of history.summary."""
     current = running.get("current") or {}
     # An adopted secret has the name that its first deployer gave it.
     ours = {name: made for made, name in (running.get("adopted") or {}).items()}
     pattern = re.compile(rf"{re.escape(stack)}_(.+)_[0-9a-f]{{12}}")
     return {
-        "scale": current.get("scale") or {},
         "recorded_secrets": {
             found[1]: name
             for name in current.get("secrets") or ()
@@ -28,14 +27,30 @@ def from_record(stack: str, running: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
+def released_counts(record: Mapping[str, Any], is_plain: bool = False) -> dict[str, int]:
+    """Return the counts that a release was configured with, as far as its record tells.
+
+    Earlier versions recorded no `configured`. If the stack `is_plain`, its replicas stand in. A
+    template may derive them from another count, and a scheduled service is recorded with 0.
+    """
+    replicas = (record.get("replicas") or {}) if is_plain else {}
+    return {
+        **{name: count for name, count in replicas.items() if count},
+        **(record.get("configured") or {}),
+        **{name: entry["instead_of"] for name, entry in (record.get("scale") or {}).items()},
+    }
+
+
 def scaled_inputs(
     inputs: Mapping[str, Any], typed: Collection[str], running: Mapping[str, Any]
 ) -> dict[str, Any]:
     """Return the inputs of a stack that change only the replicas of the `typed` services."""
     services = [name for name in inputs["scalable"] if name in typed]
+    recorded = running["current"].get("scale") or {}
+    others = {name: entry for name, entry in recorded.items() if name not in services}
     return {
         **running_inputs(inputs, running["current"]),
         **from_record(inputs["name"], running),
-        "scale": inputs["scale"],
+        "scale": {**inputs["scale"], **others},
         "scaled": {name: int(inputs["settings"][name]["replicas"]) for name in services},
     }

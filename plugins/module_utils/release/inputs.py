@@ -18,13 +18,14 @@ from ..model.codec import encode
 from ..model.references import parse_reference, registry_of
 from ..model.registries import host_of
 from ..model.run import REGISTRY_HOST
-from ..records.history import kept_scale, same_image
+from ..records.history import configured_counts, kept_scale, same_image
 from ..records.rollback import target
 from ..records.stored import LOST
 from ..stackfile import compose
 from ..stackfile.definition_data import Definition
 from ..stackfile.route_values import ANY, typed
 from ..stackfile.routes import labels_of, open_host
+from .from_record import released_counts
 
 # A first release gets this tag if none is given.
 FIRST_TAG = "1.0"
@@ -58,6 +59,7 @@ class Inputs:
     `tag` is the release's. `images` are the inventory's references, and `upstream` the third-party
     ones. `known` are the running references that stay, with digests; `unknown` names the others.
     `scale` has the replicas that scale.yml set, and `scalable` the services with a replica count.
+    `configured` has their counts without `scale`, and `recounted` names the ones with a new count.
     `port` is 0 for a stack without an endpoint. `recorded` is the release to redeploy, or empty.
     `tag_from` comes from variable_tag, and `links` from links_of. `routes` has labels by service,
     or is None without an edge. `hosts` are the routes' hosts, and `open_host` is the one that
@@ -69,6 +71,8 @@ class Inputs:
     settings: dict[str, Any]
     scalable: list[str]
     scale: dict[str, dict[str, int]]
+    configured: dict[str, int]
+    recounted: list[str]
     port: int
     build: dict[str, Any]
     build_args: dict[str, Any]
@@ -135,7 +139,15 @@ def stack_inputs(
         for service in scalable
         if service in asked.replicas
     }
-    scale = kept_scale(configured, current.get("scale") or {}, replicas)
+    if replicas:
+        # A scale starts from the running release's counts. This clone's may be older, or edited.
+        before = released_counts(current, is_plain=definition.published is not None)
+        configured = laid_over(
+            configured, {key: {"replicas": before[key]} for key in scalable if key in before}
+        )
+    counts, noted = configured_counts(configured), released_counts(current)
+    running_scale = current.get("scale") or {}
+    scale = kept_scale(configured, running_scale, replicas)
     settings = laid_over(configured, scale)
 
     build = dict(definition.build)
@@ -184,7 +196,9 @@ def stack_inputs(
         tag=tag,
         settings=settings,
         scalable=scalable,
-        scale=scale,
+        scale=dict(running_scale) if recorded else scale,
+        configured=counts,
+        recounted=[key for key, count in counts.items() if noted.get(key, count) != count],
         port=_integer(settings.get("port")),
         build=build,
         build_args={

@@ -294,6 +294,7 @@ def _comparison_options(
         restores=config.is_from_record,
         is_rollback=bool(config.recorded),
         is_scale=bool(config.scaled),
+        recounted=config.recounted,
         schedule=config.schedule,
         is_preview=config.is_preview,
         encrypts=config.encryption,

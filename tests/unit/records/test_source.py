@@ -81,6 +81,7 @@ def test_new_values_after_a_failed_release_keep_the_sources_that_run():
         {"commit": one["commit"], "source": one, "files_sha256": text, "job_images": {"job": text}}
         for one, text in ((FIX, "old"), (NEWER, "new"))
     )
+    good["configured"], failed["configured"] = {"web": 2}, {"web": 4}
     for options in (good, {**failed, "verdict": "rolled_back"}, {"secrets": ["rotated"]}):
         result = store.record(engine, {**usual, "verdict": "converged", **options}, dry=True)
         configs.append(config({**result["record"], "compose": None}))

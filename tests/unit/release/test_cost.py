@@ -162,6 +162,20 @@ def test_the_controller_computes_the_managers_plan_with_one_call(link, engine):
 
 
 @needs_client
+def test_a_new_configured_count_is_released_although_no_service_changes(tmp_path, link, engine):
+    for name in ("shop_web", "shop_mail"):
+        engine.spec(name)["Mode"] = {"Replicated": {"Replicas": 1}}
+    running = history.running_state(engine.kept["services"], "shop")
+    about = {"tag": "1", "verdict": "converged", "who": "", "when": "", "secrets": []}
+    document = Link(tmp_path / "s").plan(shop(1)).comparison.compose
+    records.store(link.engine, history.make_record(2, "shop", running, document, None, **about))
+    assert not link.plan(shop(1)).plan.deploys
+    planned = link.plan(shop(1), recounted=["web"])
+    assert (planned.plan.deploys, planned.comparison.with_action("changed")) == (True, [])
+    assert not link.plan({}, recorded=2, recounted=["web"]).plan.deploys
+
+
+@needs_client
 def test_a_rollback_and_a_manual_change_take_one_more_call_each(link, engine):
     engine.spec("shop_web")["TaskTemplate"]["ContainerSpec"]["Hostname"] = "edited"
     planned = link.plan({}, recorded=1)

@@ -223,7 +223,8 @@ def test_new_images_or_values_take_one_call_to_begin_and_one_to_act(tmp_path, co
 SCALED = {"plan": {"web": {"action": "changed", "reasons": ["replicas"], "changes": []}}}
 
 
-def test_scale_releases_the_record_and_nothing_of_the_files(tmp_path):
+def test_scale_releases_the_record_and_nothing_of_the_files(tmp_path, monkeypatch):
+    monkeypatch.setitem(RUNNING["current"], "replicas", {"web": 4})
     files = PLAIN | {"token.txt": "walnut-1234"}
     files["stack.yml"] = files["stack.yml"].replace("configs: [page]", "secrets: [token]")
     files["stack.yml"] += "secrets: {token: {file: token.txt}}"
@@ -239,6 +240,8 @@ def test_scale_releases_the_record_and_nothing_of_the_files(tmp_path):
     assert (recorded["secrets"], recorded["scale"]["web"]["replicas"]) == ([], 5)
     assert done.order(DEPLOY, "docker_stack", "_http_smoke") == [DEPLOY]
     assert "token" in json.loads((tmp_path / "masked").read_text())
+    # The stack file has 2 replicas, and the record keeps its own count.
+    assert (recorded["scale"]["web"]["instead_of"], recorded.get("configured")) == (4, None)
 
 
 def test_no_verbosity_prints_the_values_of_a_failed_release(tmp_path):

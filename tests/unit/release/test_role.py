@@ -173,6 +173,16 @@ def test_an_unchanged_stack_is_evaluated_without_a_module_call(tmp_path: Path) -
     assert "skipped=0" in done.output
 
 
+@pytest.mark.extended
+def test_a_new_configured_count_is_compared_although_the_file_is_the_same(tmp_path: Path) -> None:
+    standing = {**PLAN, "deploy_needed": False, "stands": True, "settled": {**GOOD, "services": {}}}
+    standing["given_sha256"] = history.given_sha256(PLAN["text"])
+    running = {"current": {"number": 1, "tag": "1"}, "secrets": [], "standing": standing}
+    done = released(tmp_path, file="judge.yml", stack_running=running, stack_recounted=["web"])
+    assert done.code == 0, done.output
+    assert [call["args"]["recounted"] for call in done.of(COMPARE)] == [["web"]]
+
+
 STEP = {
     "services": ["db"],
     "job": False,
