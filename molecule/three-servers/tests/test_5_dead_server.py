@@ -166,7 +166,7 @@ def test_one_command_brings_back_the_registry_the_uploads_and_the_third_member(s
     postgres.wait_for_members()
     assert "swarm-backup@backup.timer" in timers
     assert timers_on(victim) == timers
-    assert "builds it again" in run.output
+    assert "so it has to be built again" in run.text
     assert "shop_uploads is back as of" in run.output
     assert f"the record of {shop.domain} for {victim.name}" in run.output
 
