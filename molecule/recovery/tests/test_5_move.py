@@ -65,8 +65,9 @@ def test_the_second_project_moves_and_leaves_the_shops_live_uploads_alone(moved,
     wiki = Wiki(old).clone_for(new, "moved")
     wiki.edit(wiki.definition, "  routes:", f"{BACKUP_COMMANDS}  routes:")
     wiki.commit("Move to the new server, and add backup commands")
-    assert "--sources recorded" in wiki.change_nothing("recover", code=2).text
-    assert "shop_uploads keeps the data" in wiki.succeed("recover", "--sources", "checkout").output
+    run = wiki.succeed("recover")
+    assert "could not be compared" in run.text  # version 1.1 has recorded no commit
+    assert "shop_uploads keeps the data" in run.output
     assert new.run(containers) == before
     assert "shop_uploads.before" not in new.run("docker volume ls -q")
     moved.assert_has(moved.acknowledged())
