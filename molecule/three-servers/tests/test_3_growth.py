@@ -12,6 +12,7 @@ from tests.machines.cluster import cluster, until
 from tests.machines.dry_runs import dry_run
 from tests.machines.growth import VARIABLES, orders
 from tests.machines.life import node_of
+from tests.machines.servers import OVERRIDE
 from tests.unit.receiver import receiver
 
 pytestmark = pytest.mark.machines
@@ -40,6 +41,11 @@ def growth(shop, webhook):
         for node in cluster().managers[1:]:
             host = {"ansible_host": node.address, "ansible_user": "ops"}
             document["managers"]["hosts"][node.name] = host
+    with shop.editing(OVERRIDE) as document:
+        # Only the interruptions in test_2_move.py need the usual watch of 15 s.
+        for name, settings in (("web", {"replicas": 3}), ("files", {})):
+            deploy = document["services"].setdefault(name, {}).setdefault("deploy", {})
+            deploy |= {**settings, "update_config": {"monitor": "5s"}}
     receivers = [{"webhook": f"{url}/{TOKEN}"}, {"heartbeat": f"{url}/alive"}]
     shop.write(f"{VARIABLES}/news.yml", json.dumps({"notifications": receivers}))
     shop.commit("Add two servers")
@@ -50,10 +56,8 @@ def growth(shop, webhook):
 
 
 def test_two_more_hosts_give_three_members_and_three_ways_to_the_site(shop, growth):
-    shop.succeed("scale", "web=3")
-    shop.commit("Run the site three times")
     releases = {release["stack"]: release["services"] for release in growth.result["releases"]}
-    for stack, service in (("postgres", "member"), ("shop", "postgres-proxy")):
+    for stack, service in (("postgres", "member"), ("shop", "postgres-proxy"), ("shop", "web")):
         assert releases[stack][service]["desired"] == 3, growth.output
     for node in cluster().managers:
         shop.assert_intact(node)
