@@ -18,8 +18,9 @@ services:
       test: [CMD, python3, -c, "import socket; socket.create_connection(('127.0.0.1', 8000))"]
       interval: 5s
       timeout: 20s
-      start_period: 60s
     restart: unless-stopped
+    deploy:
+      update_config: {monitor: 1s}  # the bad release never becomes healthy
 
   migrate:
     <<: *app
