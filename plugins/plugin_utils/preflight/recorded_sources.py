@@ -74,6 +74,8 @@ class RecordedSources:
         # A commit stands for the sources if they had no edits, or if the record has no hash.
         of_builds = source.commit or release.commit
         of_files = release.commit if with_files else of_builds
+        if source.has_edits and not is_known:
+            of_builds, of_files = self._with_stack(of_builds), self._with_stack(of_files)
         is_clean = source.has_edits is False
         if wanted.builds == "" or (wanted.builds and is_clean):
             wanted = replace(wanted, builds=self._part(of_builds, "builds") or wanted.builds)
@@ -98,6 +100,13 @@ class RecordedSources:
         if lacking := [commit for commit in (builds_from, files) if not self._hashes_of(commit)]:
             return replace(found, obstacle=self._problems[lacking[0]])
         return replace(found, is_exact=is_exact, files=files, builds=builds_from)
+
+    def _with_stack(self, commit: str) -> str:
+        """Return this commit, or a later one if the stack was released before its first commit."""
+        if self._hashes_of(commit) or not git.has_commit(self._folder, commit):
+            return commit
+        later = git.successors(self._folder, commit, "")[:MOST_SUCCESSORS]
+        return self._first(later, Hashes()) or commit
 
     def _first(self, commits: Sequence[str], wanted: Hashes) -> str:
         fitting = (one for one in commits if (has := self._hashes_of(one)) and wanted.fit(has))

@@ -211,6 +211,19 @@ def test_a_record_without_hashes_is_compared_by_its_commit(project):
     assert compared(release).builds == release.commit
 
 
+def test_a_record_without_hashes_from_before_the_stacks_first_commit_is_compared_by_that(project):
+    git(project, "rm", "-r", "--cached", "stacks")
+    git(project, "commit", "-m", "Before init")
+    release = released()
+    assert release.source.has_edits
+    release = replace(release, files_sha256="", source=replace(release.source, sha256=""))
+    first = commit(project, {})
+    assert (compared(release).is_same, compared(release).is_exact) == (True, False)
+    commit(project, NEWER)
+    found = compared(release)
+    assert (found.is_same, found.obstacle, found.builds) == (False, "", first)
+
+
 def test_a_shallow_clone_needs_the_commit_only_for_other_sources(project, printed, monkeypatch):
     release = released()
     commit(project, {"README.md": "Hello"})
