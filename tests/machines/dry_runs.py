@@ -4,11 +4,14 @@ import re
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import background
 from tests.machines.cluster import cluster
 
 # The edge renews its files by itself.
 BUSY = ("edge_.*",)
 
+# The clean-up after the last release writes to the registry's volume.
+CLEANED_UP = f"[ ! -e {background.BUSY} ] || flock {background.BUSY} true\n"
 # Each line that this prints is one fact of a node. Timers create and remove the runs of jobs.
 FACTS = r"""set -e
 ours=$(ls -d /etc/docker /etc/hosts /etc/systemd/system /etc/sysctl.d /etc/*swarm* \
@@ -65,7 +68,7 @@ def steady_facts(text, busy=()):
 
 def _state(nodes, busy):
     def of(node):
-        text = node.run(FACTS)
+        text = node.run(CLEANED_UP + FACTS, 300)
         return {f"{node.name}: {fact}" for fact in steady_facts(text, busy)}
 
     with ThreadPoolExecutor() as pool:

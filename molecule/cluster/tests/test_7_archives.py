@@ -12,7 +12,6 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.archive import Keys
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import background
 from ansible_collections.monsterstack.swarm.tests.unit.earlier_archives import seal
 from tests.machines import shop
 from tests.machines.cluster import Node, Run, cluster, differences, until
@@ -90,8 +89,6 @@ def test_a_job_runs_on_request_with_its_private_image_and_not_in_a_dry_run(notes
     # The timer creates this config once, which must not fall into the comparison.
     state = "docker config ls -qf name=notes_report-job -f label=monsterstack.swarm.job.state"
     until(lambda: bool(cluster().managers[0].run(state)), 120, "the job's state")
-    # Nor must the clean-up after the last release, which writes to the registry's volume.
-    node_of("registry").run(f"flock {background.BUSY} true")
     plan = dry_run(notes.run, JOBS, do="run", job="report")
     assert plan.result["changed"]
     assert "notes_report would run now" in plan.text

@@ -6,12 +6,10 @@ import uuid
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import background
 from tests.machines import postgres
 from tests.machines.cluster import cluster, until
 from tests.machines.dry_runs import dry_run
 from tests.machines.growth import VARIABLES, orders
-from tests.machines.life import node_of
 from tests.machines.servers import OVERRIDE
 from tests.unit.receiver import receiver
 
@@ -83,8 +81,6 @@ def test_a_restore_undoes_a_migration_and_keeps_the_replaced_database(shop, undo
     past = shop.download("shop_main", "--snapshot", moment).read_text()
     assert (row in past, late in past) == (True, False)
 
-    # The clean-up after the release writes to the registry's volume, which a dry run compares.
-    node_of("registry").run(f"flock {background.BUSY} true", 300)
     assert dry_run(shop.run, *RESTORE, "--before-release", number).result["changed"]
     assert shop.stored() == migrated
     shop.succeed(*RESTORE, "--before-release", number)
