@@ -1,6 +1,8 @@
 ---
 minor_changes:
-  - Releases - a rollback names the jobs whose work stays, with the commands that undo it.
+  - >-
+    Releases - a rollback names the jobs whose work stays, with the commands that undo it. The deploy label
+    ``monsterstack.swarm.read-only`` exempts a job that only validates.
   - >-
     ``run --release N`` runs a command with that release's image and settings, also those of a failed release. ``run`` accepts
     the name of a job, such as a migration.

@@ -300,6 +300,7 @@ services:
     networks: [engine]
     deploy:
       mode: replicated-job
+      labels: {monsterstack.swarm.read-only: "true"}
       placement: *pinned
 
   check-receivers:
@@ -314,7 +315,7 @@ services:
     networks: [engine]
     deploy:
       mode: replicated-job
-      labels: {monsterstack.swarm.checks-secrets: "true"}
+      labels: {monsterstack.swarm.checks-secrets: "true", monsterstack.swarm.read-only: "true"}
       placement: *pinned
 
   check-dashboards:
@@ -328,6 +329,7 @@ services:
     networks: [engine]
     deploy:
       mode: replicated-job
+      labels: {monsterstack.swarm.read-only: "true"}
       placement: *pinned
 
 networks:

@@ -62,6 +62,7 @@ services:
     networks: [agents]
     deploy:
       mode: replicated-job
+      labels: {monsterstack.swarm.read-only: "true"}
       placement: {constraints: [node.labels.portainer.data == true]}
 
 networks:

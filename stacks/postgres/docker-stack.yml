@@ -84,7 +84,7 @@ services:
       mode: replicated-job
       restart_policy: {condition: none}
       placement: *placement
-      labels: {monsterstack.swarm.checks-secrets: "true"}
+      labels: {monsterstack.swarm.checks-secrets: "true", monsterstack.swarm.read-only: "true"}
       resources:
         limits: {cpus: "1", memory: "${MEMORY}", pids: 64}  # it starts an empty server
 

@@ -30,6 +30,8 @@ JOB_SECONDS = 3600
 KEPT_OF_DEPLOY = ("labels", "placement", "resources")
 # This label marks a job that validates secrets: it runs when a secret that it mounts changes.
 CHECKS_SECRETS = "monsterstack.swarm.checks-secrets"
+# This label marks a job that changes no data, so a rollback has nothing of it to undo.
+READ_ONLY = "monsterstack.swarm.read-only"
 NOT_FOR_JOBS = ("depends_on", "healthcheck", "ports", "restart")
 # This top-level key of a release's file maps each job from `depends_on` to its settings' hash,
 # and each job that is a command in another service to the hash of that command.
@@ -51,6 +53,7 @@ class Step:
     made: list[str]
     changed: list[str]
     optional: bool = False
+    read_only: bool = False
 
 
 def with_conditions(given: Document, text: str) -> dict[str, Any]:
@@ -148,7 +151,7 @@ def is_new(document: Document, jobs: Mapping[str, Any], records: Iterable[Record
     checked = {
         secret["source"] if isinstance(secret, Mapping) else secret
         for job in jobs.values()
-        if (job["deploy"].get("labels") or {}).get(CHECKS_SECRETS) == "true"
+        if _has_label(job, CHECKS_SECRETS)
         for secret in job.get("secrets") or ()
     }
     mine = _content(document, jobs, checked)
@@ -226,8 +229,14 @@ def steps(
             changed = sorted(work.changed & begun.keys())
             optional = stage.job and order.is_optional(names[0])
             seconds = JOB_SECONDS if stage.job else seconds
-            found.append(asdict(Step(names, stage.job, seconds, text, made, changed, optional)))
+            read_only = stage.job and _has_label(jobs[names[0]], READ_ONLY)
+            step = Step(names, stage.job, seconds, text, made, changed, optional, read_only)
+            found.append(asdict(step))
     return found
+
+
+def _has_label(job: Mapping[str, Any], label: str) -> bool:
+    return (job["deploy"].get("labels") or {}).get(label) == "true"
 
 
 def _new_before_global(

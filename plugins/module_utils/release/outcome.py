@@ -215,10 +215,11 @@ class ReleaseOutcome:
         )
 
     def jobs_run(self, plan: ReleasePlan) -> dict[str, bool]:
-        """Return whether each job that the release has started has completed."""
+        """Return whether each started job has completed, unless it is read-only."""
         if plan.prepare.move and not self.good:
             return {}  # they have worked on the database's copy, which the last good release lacks
-        names = (step["services"][0] for step in plan.prepare.steps if step["job"])
+        steps = (step for step in plan.prepare.steps if step["job"] and not step.get("read_only"))
+        names = (step["services"][0] for step in steps)
         started = (name for name in names if name in self.early)
         return {name: self.early[name]["verdict"] == Verdict.CONVERGED for name in started}
 

@@ -42,7 +42,7 @@ def test_a_cluster_without_backups_rejects_the_release(dry):
     assert "-e backup=false" in plan.rejections[0]
 
 
-def release(tmp_path, saved, job="converged"):
+def release(tmp_path, saved, job="converged", **step):
     good = {"number": 1, "tag": "1", "verdict": "converged", "images": {"web": "web:1"}}
     bad = {"number": 2, "verdict": "failed", "images": {}, "jobs": {"migrate": False}, "backup": 2}
     result = {"verdict": job, "report": LOG, "services": {"migrate": SERVICE | {"verdict": job}}}
@@ -51,7 +51,7 @@ def release(tmp_path, saved, job="converged"):
         WAIT: [({}, result)],
         RECORD: [({}, {"number": 2, "record": bad})],
     }
-    plan = {"steps": [JOB], "jobs": {"migrate": {"image": "web:2"}}}
+    plan = {"steps": [JOB | step], "jobs": {"migrate": {"image": "web:2"}}}
     plan["summary"] = {"releases": [good]}
     plan["plan"] = {"web": {"action": "changed", "reasons": ["image"], "changes": []}}
     state = DATA | {"current": good, "last": good, "secrets": []}
@@ -75,6 +75,14 @@ def test_a_failed_job_is_recorded_with_its_backup_and_gets_advice(tmp_path):
     assert "Backed up before release 2: shop_db" in done.output
     assert "monsterstack run --stack shop --release 2 migrate -- COMMAND" in done.output
     assert written(tmp_path)[0]["number"] == 2
+
+
+@pytest.mark.extended
+def test_a_failed_read_only_job_gets_no_record_and_no_advice(tmp_path):
+    done = release(tmp_path, {"saved": ["shop_db"]}, job="failed", read_only=True)
+    assert (done.code, done.of(RECORD)) == (2, []), done.output
+    assert "the job migrate did not complete" in done.output
+    assert "undo" not in done.output
 
 
 @pytest.mark.extended

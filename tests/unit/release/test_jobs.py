@@ -232,6 +232,14 @@ def test_a_job_that_checks_secrets_runs_for_a_new_value(labels, new) -> None:
     assert jobs.is_new(rotated, made, records) == new
 
 
+@pytest.mark.parametrize(("labels", "marked"), [({jobs.READ_ONLY: "true"}, True), ({}, False)])
+def test_only_the_step_of_a_labelled_job_is_read_only(labels, marked):
+    whole = given(deploy={"labels": labels})
+    work = sequence.Work(new=frozenset({"web", "db", "cache"}))
+    steps = jobs.steps("shop", whole, jobs.split(whole, ["migrate"])[1], True, work)
+    assert [step["read_only"] for step in steps] == [False, marked]
+
+
 class Manager:
     """An engine with a service and a job whose images somebody has set by hand."""
 
