@@ -327,13 +327,13 @@ def test_a_controller_that_reconnects_after_the_lease_still_gets_the_samples(ben
 
 
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnhandledThreadExceptionWarning")
-def test_a_crashed_relay_reports_its_error(bench: Bench) -> None:
+def test_a_crashed_relay_reports_its_error(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
     """Not only a host that does not answer: a worker without a file to open, a full disk."""
-    here, away, thread = begin(bench, lease=2)
-
-    time.sleep(0.5)
+    monkeypatch.setattr(f"{Relay.__module__}.FETCHES", 10 * LEASE)  # ten fetches a second
+    here, away, thread = begin(bench, lease=LEASE)
+    until(lambda: bool(here.read()[1]), 30)
     away.broken = OSError("No space left on device")
-    problem = here.wait(10)
+    problem = here.wait(30)
     thread.join()
     assert "not fetched completely" in problem
     assert "No space left on device" in problem

@@ -6,6 +6,7 @@ import subprocess
 import threading
 import time
 import xml.etree.ElementTree
+from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any, ClassVar
@@ -14,6 +15,7 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.lock import begun
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.secure import Ways
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.waiting import wait_until
 from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import chart as probe_chart
 from ansible_collections.monsterstack.swarm.plugins.module_utils.probe import (
     samples as probe_samples,
@@ -29,6 +31,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.probe.files imp
     new_run,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.probe.sender import Sample, Shot
+
+PATIENCE = 30  # seconds; only a failing test waits so long
 
 
 def samples(*rows: tuple[float, str, str]) -> list[Sample]:
@@ -224,29 +228,46 @@ def test_the_chart_is_valid_xml_with_zero_or_one_sample(given: list[Sample]) -> 
     xml.etree.ElementTree.fromstring(probe_chart.svg(given, "t"))
 
 
-def test_hanging_requests_do_not_delay_later_ones() -> None:
-    """Requests that hang do not hold back those after them."""
-    begins: list[float] = []
+class Clock:
+    """Advances only when the sender sleeps."""
+
+    now = 0.0
+
+    def monotonic(self) -> float:
+        return self.now
+
+    def sleep(self, seconds: float) -> None:
+        self.now += seconds
+
+
+def test_hanging_requests_do_not_delay_later_ones(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Each request hangs until the last one is sent."""
+    monkeypatch.setattr(probe, "time", clock := Clock())
+    all_sent = threading.Barrier(10, timeout=PATIENCE)
 
     def hang(shot: Shot) -> Sample:
-        begins.append(time.monotonic())
-        time.sleep(0.5)
+        all_sent.wait()
         return Sample(shot.at, shot.node, shot.kept, 0.5)
 
     noted: list[Sample] = []
     sent, skipped = probe.run(probe.schedule(20, 0.5, ["a"]), hang, noted.append, lambda: False)
     assert (sent, skipped, len(noted)) == (10, 0, 10)
-    assert begins[-1] - begins[0] < 0.7
+    assert clock.now == pytest.approx(0.45)
 
 
 def test_a_request_that_cannot_be_sent_is_recorded_as_overload() -> None:
+    all_due = threading.Event()
+
+    def shots() -> Iterator[Shot]:
+        yield from probe.schedule(20, 0.3, ["a"])
+        all_due.set()
+
     def hang(shot: Shot) -> Sample:
-        time.sleep(0.4)
+        assert all_due.wait(PATIENCE)
         return Sample(shot.at, shot.node, shot.kept, 0.4)
 
     noted: list[Sample] = []
-    shots = probe.schedule(20, 0.3, ["a"])
-    sent, skipped = probe.run(shots, hang, noted.append, lambda: False, parallel=2)
+    sent, skipped = probe.run(shots(), hang, noted.append, lambda: False, parallel=2)
     assert (sent, skipped) == (2, 4)
     assert sorted(sample.kind for sample in noted) == ["ok"] * 2 + ["overload"] * 4
 
@@ -303,7 +324,7 @@ def test_each_response_is_classified_by_kind_and_version(
     port: int, mode: str, kind: str, version: str
 ) -> None:
     Page.mode = mode
-    visitors = probe.Visitors(Ways(port, None), CHECK, 2)
+    visitors = probe.Visitors(Ways(port, None), CHECK, PATIENCE)
     sample = visitors.shoot(Shot(0, "127.0.0.1", False))
     assert (sample.kind, sample.version) == (kind, version)
     assert bool(sample.problem) == (kind != "ok")
@@ -317,7 +338,7 @@ def test_a_closed_port_is_recorded_as_connection_refused() -> None:
 
 
 def test_only_keep_alive_requests_reuse_their_connection(port: int) -> None:
-    visitors = probe.Visitors(Ways(port, None), CHECK, 2)
+    visitors = probe.Visitors(Ways(port, None), CHECK, PATIENCE)
     kept = [visitors.shoot(Shot(n, "127.0.0.1", True)) for n in range(3)]
     assert len(Page.connections) == 1
     fresh = [visitors.shoot(Shot(n, "127.0.0.1", False)) for n in range(2)]
@@ -327,7 +348,7 @@ def test_only_keep_alive_requests_reuse_their_connection(port: int) -> None:
 
 
 def test_a_connection_closed_while_idle_is_reopened_and_counted(port: int) -> None:
-    visitors = probe.Visitors(Ways(port, None), CHECK, 2)
+    visitors = probe.Visitors(Ways(port, None), CHECK, PATIENCE)
     Page.mode = "idle"
     assert not visitors.shoot(Shot(0, "127.0.0.1", True)).reopened
     time.sleep(0.1)
@@ -337,7 +358,7 @@ def test_a_connection_closed_while_idle_is_reopened_and_counted(port: int) -> No
 
 
 def test_reopening_is_tried_once(port: int) -> None:
-    visitors = probe.Visitors(Ways(port, None), CHECK, 2)
+    visitors = probe.Visitors(Ways(port, None), CHECK, PATIENCE)
     visitors.shoot(Shot(0, "127.0.0.1", True))
     Page.mode = "silent"
     sample = visitors.shoot(Shot(1, "127.0.0.1", True))
@@ -353,17 +374,20 @@ def test_a_probe_run_writes_its_report_and_chart(tmp_path: Path, port: int) -> N
         "port": port,
         "check": CHECK,
         "rate": 50,
-        "duration": 30,
-        "request_timeout": 2,
+        "duration": 3 * PATIENCE,
+        "request_timeout": PATIENCE,
     }
     thread = threading.Thread(target=folder.work, args=(options, os.getpid()))
+    began = time.monotonic()
     thread.start()
-    time.sleep(0.5)
-    folder.stop(5)
+    folder.begun(PATIENCE)
+    wait_until(lambda: len(folder.read()[1]) >= 10, PATIENCE, 0.05)
+    assert folder.stop(PATIENCE) == ""
     thread.join()
+    due = 1 + options["rate"] * (time.monotonic() - began)
     report = folder.report("a test")
     assert report["failed"] == 0
-    assert 10 <= report["requests"] <= 60
+    assert 10 <= report["requests"] <= due
     assert json.loads(folder.report_file.read_text()) == report
     assert folder.picture_file.read_text().startswith("<svg")
 
@@ -379,11 +403,10 @@ def test_a_probe_ends_with_its_playbook(tmp_path: Path, port: int) -> None:
         "check": CHECK,
         "rate": 10,
         "duration": 30,
-        "request_timeout": 2,
+        "request_timeout": PATIENCE,
     }
-    began = time.monotonic()
     folder.work(options, owner.pid)
-    assert time.monotonic() - began < 5
+    assert (folder.problem(), folder.read()[1]) == ("its playbook is gone", [])
 
 
 def test_reporting_or_stopping_a_probe_that_never_started_fails(tmp_path: Path) -> None:
