@@ -2,16 +2,17 @@
 
 import importlib.util
 import threading
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
 FILE = Path(__file__).resolve().parents[3] / "roles/virtual_address/files/edge_health.py"
+LONG = 30.0  # seconds; only a failing test waits so long
 
 
 @pytest.fixture(scope="module")
@@ -28,10 +29,11 @@ def program() -> Any:
 def node(seconds: float, status: int = 200, then: float | None = None) -> Iterator[str]:
     """The URL of a proxy that takes so long to answer; `then` to all requests after the first."""
     waits = iter([seconds])
+    ended = threading.Event()
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
-            time.sleep(next(waits, seconds if then is None else then))
+            ended.wait(next(waits, seconds if then is None else then))
             self.send_response(status)
             self.end_headers()
 
@@ -41,6 +43,7 @@ def node(seconds: float, status: int = 200, then: float | None = None) -> Iterat
     with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield f"http://127.0.0.1:{server.server_port}/ping"
+        ended.set()
         server.shutdown()
 
 
@@ -78,10 +81,11 @@ def test_a_short_burst_of_work_does_not_excuse_a_hung_proxy(
     """A hung proxy on a node with spare CPU time releases the virtual IP without the long wait."""
     spare = iter([False])
     monkeypatch.setattr(program, "had_time", lambda _before: next(spare, True))
-    with node(4.0) as mine, node(0.0) as others:
-        begun = time.monotonic()
+    monkeypatch.setattr(program, "QUICK", LONG)
+    # The long wait would get this proxy's response, and find it healthy.
+    monkeypatch.setattr(program, "AGAIN_BUSY", 2 * LONG)
+    with node(LONG) as mine, node(0.0) as others:
         assert not program.is_healthy("edge.invalid", mine, [others])
-        assert time.monotonic() - begun < program.PATIENCE + program.AGAIN_BUSY
 
 
 def test_spare_cpu_time_is_computed_from_the_idle_ticks(
@@ -96,16 +100,24 @@ def test_spare_cpu_time_is_computed_from_the_idle_ticks(
 
 @pytest.mark.parametrize("seconds", [1.0, 3.0])
 @pytest.mark.waits
-def test_a_node_stays_healthy_through_one_slow_response(program: Any, seconds: float) -> None:
+def test_a_node_stays_healthy_through_one_slow_response(
+    program: Any, monkeypatch: pytest.MonkeyPatch, seconds: float
+) -> None:
     """A proxy can stall for a second, for example during a push to a registry on its node. The
     virtual IP stays, because each failover loses requests."""
+    for limit in ("AGAIN", "AGAIN_BUSY", "QUICK"):
+        monkeypatch.setattr(program, limit, LONG)
     with node(seconds, then=0.0) as mine, node(0.0) as others:
         assert program.is_healthy("edge.invalid", mine, [others])
 
 
-def test_a_stopping_or_missing_proxy_is_unhealthy_at_once(program: Any) -> None:
+def test_a_stopping_or_missing_proxy_is_unhealthy_at_once(
+    program: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    answers = program.answers
+    asked = Mock(side_effect=lambda url, host, *_seconds: answers(url, host, LONG))
+    monkeypatch.setattr(program, "answers", asked)
     with node(0.0, 503) as stopping:
-        begun = time.monotonic()
         assert not program.is_healthy("edge.invalid", stopping, [])
     assert not program.is_healthy("edge.invalid", stopping, [])
-    assert time.monotonic() - begun < program.PATIENCE + 1
+    assert asked.call_count == 2, "neither is asked a second time"
