@@ -22,19 +22,23 @@ def contents(folder):
     return {file.name: set(file.read_text()) for file in folder.iterdir()}
 
 
-def overlapping(first, second):
-    """Start the second run during the first one's download, of a's. The second downloads b's."""
-    began = threading.Event()
+def overlapping(first, second, take_turns=True):
+    """Start the second run during the first one's download, of a's. The second downloads b's.
+
+    Unless the runs take turns, the first download lasts until the second has begun.
+    """
+    began = {b"a": threading.Event(), b"b": threading.Event()}
 
     def download(letter, seconds):
         yield letter * (SIZE // 2)
-        began.set()
+        began[letter].set()
+        assert take_turns or began[b"b"].wait(30)
         time.sleep(seconds)
         yield letter * (SIZE // 2)
 
     with ThreadPoolExecutor() as pool:
         runs = [pool.submit(first, partial(download, b"a", 0.05))]
-        assert began.wait(10)
+        assert began[b"a"].wait(10)
         runs.append(pool.submit(second, partial(download, b"b", 0.1)))
     return [run.result() for run in runs]
 
@@ -74,7 +78,7 @@ def test_a_run_of_another_node_can_fail_a_restore_but_not_change_its_file(
 ):
     monkeypatch.setattr(parts, "locked", lambda _folder: threading.Lock())
     with pytest.raises(FileNotFoundError):
-        overlapping(partial(restore, "a.pdf"), partial(restore, "b.pdf"))
+        overlapping(partial(restore, "a.pdf"), partial(restore, "b.pdf"), take_turns=False)
     assert contents(root) == {"b.pdf": {"b"}}
 
 
