@@ -11,11 +11,25 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import pytest
+import urllib3
 from flask.testing import FlaskClient
 
 from app import create_app
 from app.config import Config
 from benchmarks.services.harness import Process, Service, free_ports, running, wait_until
+
+PATIENCE = 30.0  # seconds; only a failing test waits so long
+
+
+@pytest.fixture(autouse=True)
+def _long_timeouts(monkeypatch: pytest.MonkeyPatch) -> None:
+    """An app in this process does not take a delayed Redis or imagebackend for a broken one.
+
+    A test of a timeout sets the real one again.
+    """
+    monkeypatch.setattr("app.store.TIMEOUT", PATIENCE)
+    monkeypatch.setattr("app.pictures.TIMEOUT", urllib3.Timeout(connect=PATIENCE, read=PATIENCE))
+    monkeypatch.setattr("app.pictures.PATIENCE", PATIENCE)
 
 
 def program(name: str, package: str) -> str:

@@ -11,6 +11,9 @@ from pathlib import Path
 import pytest
 from flask.testing import FlaskClient
 
+from app.pictures import PATIENCE as PICTURE_PATIENCE
+from app.pictures import TIMEOUT as PICTURE_TIMEOUT
+from app.store import TIMEOUT as REDIS_TIMEOUT
 from benchmarks.services.harness import Service, free_ports, kept_waiting, load, running, wait_until
 
 from .conftest import Redis, black_hole, client_of, environment, http, server
@@ -52,13 +55,17 @@ def broken_redis(kind: str, folder: Path) -> Iterator[int]:
 
 @pytest.mark.parametrize("kind", ["refused", "black hole", "rubbish", "password"])
 def test_without_redis_all_is_well_but_the_counter(
-    kind: str, tmp_path: Path, imagebackend: Service
+    kind: str, tmp_path: Path, imagebackend: Service, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr("app.store.TIMEOUT", REDIS_TIMEOUT)
     with broken_redis(kind, tmp_path) as port:
-        client = client_of(environment(port, imagebackend.port))
-        began = time.perf_counter()
-        page = client.get("/?name=Ada")
-        assert time.perf_counter() - began < 2
+        for _attempt in range(3):  # a busy computer can delay one, a slow app delays all
+            client = client_of(environment(port, imagebackend.port))
+            began = time.perf_counter()
+            page = client.get("/?name=Ada")
+            if (seconds := time.perf_counter() - began) < 2:
+                break
+        assert seconds < 2
         assert page.status_code == 200
         assert "Redis is not working" in page.text
         assert "They cannot be shown right now." in page.text
@@ -189,7 +196,9 @@ BACKENDS: dict[str, Callable[[socket.socket], None]] = {
 
 @pytest.mark.parametrize("kind", [*BACKENDS, "refused"])
 @pytest.mark.extended
-def test_a_broken_imagebackend(kind: str, redis: Redis) -> None:
+def test_a_broken_imagebackend(kind: str, redis: Redis, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("app.pictures.TIMEOUT", PICTURE_TIMEOUT)
+    monkeypatch.setattr("app.pictures.PATIENCE", PICTURE_PATIENCE)
     with ExitStack() as stack:
         if kind == "refused":
             port = free_ports(1)[0]

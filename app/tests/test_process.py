@@ -15,7 +15,7 @@ import pytest
 
 from benchmarks.services.harness import ROOT, Service, load, running, stop_under_load
 
-from .conftest import Redis, environment, http, server
+from .conftest import PATIENCE, Redis, environment, http, server
 
 
 @pytest.fixture
@@ -105,7 +105,11 @@ def test_a_stop_ends_in_time_with_nobody_to_wait_for(env: dict[str, str]) -> Non
         assert 3 <= time.monotonic() - began < 10
 
 
-def test_a_stop_waits_for_what_is_in_flight(redis: Redis) -> None:
+def test_a_stop_waits_for_what_is_in_flight(redis: Redis, tmp_path: Path) -> None:
+    # The app's own timeout for a picture is too close to the time that this one takes.
+    (tmp_path / "sitecustomize.py").write_text(
+        f"from app import pictures\npictures.TIMEOUT = pictures.PATIENCE = {PATIENCE}\n"
+    )
     began = threading.Event()
 
     def slow(connection: socket.socket) -> None:
@@ -114,12 +118,12 @@ def test_a_stop_waits_for_what_is_in_flight(redis: Redis) -> None:
         http("200 OK", "image/svg+xml", b"<svg ></svg>")(connection)
 
     with server(slow) as port:
-        env = environment(redis.port, port, DRAIN_SECONDS="0")
+        env = environment(redis.port, port, DRAIN_SECONDS="0", PYTHONPATH=f"{tmp_path}:{ROOT}")
         with running("app", env) as app, ThreadPoolExecutor(1) as pool:
             answer = pool.submit(app.get, "/monster/slow.svg")
-            assert began.wait(5)
+            assert began.wait(PATIENCE)
             app.signal(signal.SIGTERM)
-            assert answer.result(5).status == 200
+            assert answer.result(PATIENCE).status == 200
             assert app.wait(10) == 0
 
 

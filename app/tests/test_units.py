@@ -4,6 +4,7 @@ import re
 import threading
 import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from hypothesis import given
@@ -114,11 +115,13 @@ def test_the_lru_forgets_what_was_unused_for_longest() -> None:
     assert (lru.get("a"), lru.get("b"), lru.get("c")) == (b"x" * 50, None, b"x" * 50)
 
 
-def test_the_lru_forgets_what_is_old() -> None:
+def test_the_lru_forgets_what_is_old(monkeypatch: pytest.MonkeyPatch) -> None:
+    now = 100.0
+    monkeypatch.setattr("app.pictures.time", SimpleNamespace(monotonic=lambda: now))
     lru = Lru(limit=1000, ttl=0.05)
     lru.put("a", b"x")
     assert lru.get("a") == b"x"
-    time.sleep(0.06)
+    now += 0.06
     assert lru.get("a") is None
 
 
