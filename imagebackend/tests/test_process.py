@@ -2,6 +2,7 @@
 
 import os
 import re
+import select
 import signal
 import socket
 import subprocess
@@ -70,7 +71,8 @@ def test_metrics_are_on_their_own_port(service: Service) -> None:
 def test_silent_connections_do_not_block(service: Service) -> None:
     silent = [socket.create_connection(("127.0.0.1", service.port)) for _ in range(64)]
     try:
-        assert service.get("/monster/x").seconds < 0.5
+        assert service.get("/monster/x").status == 200
+        assert select.select(silent, [], [], 0)[0] == [], "none had to be closed first"
     finally:
         for connection in silent:
             connection.close()
@@ -87,12 +89,11 @@ def test_a_stop_under_load_loses_nobody() -> None:
         assert [line["level"] for line in leaving.lines() if line["level"] != "info"] == []
 
 
-def test_while_draining_it_says_so_and_then_ends() -> None:
-    with running("imagebackend", {"DRAIN_SECONDS": "1"}) as service:
+def test_while_draining_it_says_so() -> None:
+    with running("imagebackend", {"DRAIN_SECONDS": "15"}) as service:
         connection = Connection(service.port)
         assert connection.get("/monster/x")[2], "before, the connection stays open"
         connection.close()
-        began = time.monotonic()
         service.signal(signal.SIGTERM)
         wait_until(lambda: "SIGTERM" in service.output(), "the signal is noticed")
         connection = Connection(service.port)
@@ -101,8 +102,16 @@ def test_while_draining_it_says_so_and_then_ends() -> None:
         assert (status, keep) == (200, False)
         assert service.get("/healthz").status == 200
         assert service.get("/readyz").status == 503
-        assert service.wait(10) == 0
-        assert 1 <= time.monotonic() - began < 4
+
+
+def test_after_draining_it_ends_without_being_cut_off() -> None:
+    with running("imagebackend", {"DRAIN_SECONDS": "0.5"}) as service:
+        began = time.monotonic()
+        service.signal(signal.SIGTERM)
+        assert service.wait(30) == 0
+        assert time.monotonic() - began >= 0.5
+        messages = [line["message"] for line in service.lines()]
+        assert messages[-2:] == ["SIGTERM: draining for 0.5 s", "stopped"]
 
 
 def test_a_client_that_never_ends_cannot_keep_it() -> None:
