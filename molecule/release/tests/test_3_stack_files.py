@@ -43,7 +43,7 @@ def files(tmp_path_factory):
     stack, repository = Stack(tmp_path_factory.mktemp("files"), "beside"), secrets.token_hex(4)
     web = service(
         *("./html:/srv:ro", "./run.sh:/run.sh", "./data:/data"),
-        on="node.hostname == w1",
+        on="node.role == worker",
         image=f"beside/{repository}:${{TAG:-1}}",
         build="web",
         ports=["8085:80", "127.0.0.1:8086:81"],
