@@ -169,6 +169,8 @@ def _listed_address(hostvars: Mapping[str, Mapping[str, Any]], name: str) -> str
     found = {
         str(node["addr"])
         for variables in hostvars.values()
+        # A stack's host has its facts as a template, which hostvars cannot evaluate.
+        if "several_stacks" not in variables.get("group_names", ())
         for node in ((variables.get(HOST_INFO) or {}).get("swarm") or {}).get("nodes") or []
         if (
             node["hostname"] == name

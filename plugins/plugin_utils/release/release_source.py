@@ -22,7 +22,7 @@ from ...module_utils.release.config import StackConfig
 from ...module_utils.stackfile.relay import RELAY
 from ..runtime import git
 from ..runtime.released_work import Clone
-from ..runtime.variables import node_facts
+from ..runtime.variables import facts_of_nodes
 from . import source_hashes
 
 SUBJECT_LENGTH = 100
@@ -52,7 +52,7 @@ def record_options(
         options["files_sha256"] = source_hashes.of_files(inputs)
     if "promoted_source" in inputs:
         options["source"] = inputs["promoted_source"]
-    elif not (config.recorded or _keeps_older_builds(config, inputs, _host_facts(variables))):
+    elif not (config.recorded or _keeps_older_builds(config, inputs, facts_of_nodes(variables))):
         if "built_from" in inputs:
             source = checked_out(inputs["built_from"]) or Source()
         options["source"] = encode(replace(source, sha256=source_hashes.of_builds(inputs)))
@@ -114,13 +114,6 @@ def checked_out(stack_folder: str) -> Source | None:
         return None
     subject, author = " ".join(subject.split())[:SUBJECT_LENGTH], author[:SUBJECT_LENGTH]
     return Source(commit, subject, git.has_edits(stack_folder), author=author)
-
-
-def _host_facts(variables: Mapping[str, Any]) -> list[Api]:
-    # The host of one of several stacks has its facts as a template, which hostvars cannot evaluate.
-    groups = variables["groups"]
-    nodes = [*groups["managers"], *groups.get("workers", ())]
-    return [node_facts(variables["hostvars"], name) for name in nodes]
 
 
 def _keeps_older_builds(

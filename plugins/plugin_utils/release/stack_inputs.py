@@ -51,7 +51,7 @@ from ..applications import env_advice, on_server, public_secrets, unbuilt_files
 from ..applications import lint as application_lint
 from ..databases import postgres
 from ..output import masks, printing
-from ..runtime.variables import node_facts
+from ..runtime.variables import facts_of_nodes, node_facts
 from ..stackfile import as_typed, env_files, instances, plain_stacks
 from ..stackfile.selection import (
     NO_DEFINITION,
@@ -399,8 +399,7 @@ def _without_gateways(definition: Definition, variables: Mapping[str, Any]) -> D
     """Take the addresses from which the nodes' IPv6 clients arrive out of the allow lists."""
     if not (definition.private_allow or any(route.get("allow") for route in definition.routes)):
         return definition
-    hosts = (variables.get("groups") or {}).get("all") or ()
-    gateways = observed_gateways(node_facts(variables["hostvars"], host) for host in hosts)
+    gateways = observed_gateways(facts_of_nodes(variables))
     routes = [
         {**route, "allow": without_gateways(as_list(allow), gateways)}
         if (allow := route.get("allow"))

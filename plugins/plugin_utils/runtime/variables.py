@@ -23,6 +23,17 @@ def node_facts(hostvars: Any, name: str) -> Mapping[str, Any]:
     return (hostvars[name][HOST_INFO] if isinstance(facts, str) else facts) or {}
 
 
+def facts_of_nodes(variables: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    """Return the facts of the managers and workers.
+
+    The group `all` also has a host for each of several stacks. Its facts are a template, which
+    `hostvars` cannot evaluate.
+    """
+    groups = variables.get("groups") or {}
+    nodes = [*groups.get("managers", ()), *groups.get("workers", ())]
+    return [node_facts(variables["hostvars"], name) for name in nodes]
+
+
 class NodeVariables(dict[str, Mapping[str, Any]]):
     """Stands for `hostvars[name]`. It gathers a node's variables once, and copies no facts."""
 

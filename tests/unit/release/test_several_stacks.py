@@ -122,3 +122,34 @@ def test_each_stack_is_validated_with_its_own_context(tmp_path: Path) -> None:
     assert "monsterstack has frontend on ['m1']." in done.output
     assert "edge has files on ['m1']." in done.output
     assert not (tmp_path / "inventory/credentials").exists(), "no secret was needed yet"
+
+
+@pytest.mark.extended
+def test_a_stacks_host_reads_the_nodes_facts_and_not_its_neighbours(tmp_path):
+    """Other stacks' hosts have their facts as a template, which `hostvars` cannot evaluate."""
+    folder = tmp_path / "stacks/shop"
+    folder.mkdir(parents=True)
+    (folder / "compose.yml").write_text("services: {web: {image: 'web:1'}}")
+    route = {"host": "shop.test", "service": "web", "port": 80, "allow": ["172.18.0.0/30"]}
+    (folder / "definition.yml").write_text(json.dumps({"stack_definition": {"routes": [route]}}))
+    plays = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[:2]
+    plays[0]["vars"]["preflight_roles"] = ["swarm", "virtual_address"]
+    lost = "hostvars | monsterstack.swarm._node_addresses(['localhost'], known_to='nodes') | list"
+    text = f"{{{{ __run.stack }}}} has {{{{ __inputs.routes }}}} and {{{{ {lost} }}}}."
+    plays[1]["tasks"] += [
+        {"ansible.builtin.include_role": {"name": f"{OURS}.preflight", "tasks_from": "inputs.yml"}},
+        {f"{OURS}.say": {"lines": text}},
+    ]
+    facts = info("m1", files={}, memory_bytes=2**33, disk_free_bytes=2**35, cpus=8)
+    facts["addresses"].append(
+        {"interface": "docker_gwbridge", "address": "172.18.0.1", "prefix": 16}
+    )
+    done = Stage(tmp_path, {f"{OURS}._host_info": [({}, facts)]}).play(
+        plays,
+        hosts={"m1": {"ansible_host": "192.0.2.1"}},
+        stacks=["shop", "edge"],
+        stacks_dir=str(folder.parent),
+    )
+    assert done.code == 0, done.output
+    (line,) = (line for line in done.output.splitlines() if "shop has" in line)
+    assert ("172.18.0.2/31" in line, "172.18.0.0/30" in line) == (True, False)
