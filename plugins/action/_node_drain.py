@@ -20,8 +20,8 @@ class ActionModule(OwnedAction):
 
     def owned(self, args: Mapping[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
         resting = list(args.get("resting") or [])
-        hosts = (task_vars or {}).get("hostvars") or {}
-        for name in hosts:
+        hosts, groups = ((task_vars or {}).get(key) or {} for key in ("hostvars", "groups"))
+        for name in (name for name in hosts if name not in groups.get("several_stacks", ())):
             if hosts[name].get("node_availability") in ("drain", "pause"):
                 swarm = (hosts[name].get(HOST_INFO) or {}).get("swarm") or {}
                 resting.append(str(swarm.get("node_id") or name))

@@ -10,6 +10,7 @@ description:
     C(stack). So a play can release several stacks at the same time, and one that fails stops no
     other.
   - The variables are handed on as they are, without being evaluated. They may hold passwords.
+    Only those of the connection are evaluated, because they may use the manager's name.
 options:
   _terms:
     description: Name of the stack.
@@ -34,6 +35,7 @@ from ansible.template import trust_as_template
 
 from ..module_utils.preflight.variables import is_result
 from ..plugin_utils import _compat
+from ..plugin_utils.runtime.variables import Variables
 
 # Ansible's magic variables, which the new host gets by itself.
 MAGIC = frozenset(
@@ -58,10 +60,13 @@ class LookupModule(LookupBase):
         given = _compat.host_variables((variables or {})["hostvars"], manager)
         for name in MAGIC | ARGUMENTS:
             given.pop(name, None)
-        for name in given:
+        own = Variables(self._templar, variables or {}).of_host(manager)
+        for name, value in given.items():
             # Refer to the manager's registered results, so that they are current when read.
             if is_result(name):
                 given[name] = trust_as_template(f"{{{{ hostvars[{manager!r}][{name!r}] }}}}")
+            elif name.startswith("ansible_") and isinstance(value, str) and "{{" in value:
+                given[name] = own.get(name, value)
         given.setdefault("ansible_host", manager)
         return [
             {**given, "name": f"stack {name}", "groups": [self.get_option("group")], "stack": name}

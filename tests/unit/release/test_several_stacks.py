@@ -1,6 +1,7 @@
 """An inventory with several stacks: playbooks that want a name, hosts that stand for stacks."""
 
 import json
+from contextlib import nullcontext
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -8,6 +9,7 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.monsterstack.swarm.plugins.action import _node_drain
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output.printing import machine
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
 from tests.unit.playing import PROJECT, ansible_playbook
@@ -57,22 +59,28 @@ HOSTS = """
   gather_facts: false
   tasks:
     - ansible.builtin.debug:
-        msg: "{{ inventory_hostname }}, {{ own }}, {{ ansible_host }}, {{ __seen.stdout }},
-          {{ group_names }}"
+        msg: "{{ inventory_hostname }}, {{ own }}, {{ ansible_user }}@{{ ansible_host }},
+          {{ __seen.stdout }}, {{ group_names }}"
 """
 
 
 @pytest.mark.extended
 def test_each_stack_gets_a_host_that_inherits_the_managers_variables(tmp_path: Path) -> None:
-    """Its variables are templates still: one that needs the stack's name gets it."""
+    """Its variables are templates still: one that needs the stack's name gets it.
+
+    Its connection is the manager's, also if that is derived from the manager's name.
+    """
     inventory, play = tmp_path / "hosts.json", tmp_path / "play.yml"
     variables = {"ansible_connection": "local", "own": "of {{ stack }}", "no": "{{ undefined }}"}
+    variables |= {"ansible_host": "{{ fqdn }}", "fqdn": "{{ inventory_hostname }}.test"}
+    variables["ansible_user"] = "{{ hostvars[inventory_hostname].fqdn | length }}"
     inventory.write_text(json.dumps({"all": {"hosts": {"m1": variables}}}))
     play.write_text(HOSTS)
     done = ansible_playbook("-i", inventory, play)
     assert done.returncode == 0, done.stdout
     for name in ("shop", "blog"):
-        assert f"stack {name}, of {name}, m1, {{{{ no_template }}}}, ['stacks']" in done.stdout
+        expected = f"stack {name}, of {name}, 7@m1.test, {{{{ no_template }}}}, ['stacks']"
+        assert expected in done.stdout
 
 
 @pytest.mark.extended
@@ -153,3 +161,15 @@ def test_a_stacks_host_reads_the_nodes_facts_and_not_its_neighbours(tmp_path):
     assert done.code == 0, done.output
     (line,) = (line for line in done.output.splitlines() if "shop has" in line)
     assert ("172.18.0.2/31" in line, "172.18.0.0/30" in line) == (True, False)
+
+
+def test_a_drained_manager_is_the_only_resting_node_although_its_stacks_inherit_that(monkeypatch):
+    monkeypatch.setattr(_node_drain.OwnedAction, "owned", lambda _self, args, _variables: args)
+    monkeypatch.setattr(_node_drain.progress, "following", lambda *_arguments: nullcontext())
+    drained = {"node_availability": "drain"}
+    variables = {
+        "hostvars": {"m1": drained, "w1": {}, "stack shop": drained},
+        "groups": {"several_stacks": ["stack shop"]},
+    }
+    action = object.__new__(_node_drain.ActionModule)
+    assert action.owned({"node": "w1"}, variables)["resting"] == ["m1"]
