@@ -20,9 +20,11 @@ class ActionModule(OwnedAction):
 
     def owned(self, args: Mapping[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
         resting = list(args.get("resting") or [])
-        hosts, groups = ((task_vars or {}).get(key) or {} for key in ("hostvars", "groups"))
-        for name in (name for name in hosts if name not in groups.get("several_stacks", ())):
-            if hosts[name].get("node_availability") in ("drain", "pause"):
+        hosts = (task_vars or {}).get("hostvars") or {}
+        # These hosts stand for stacks, and inherit a manager's variables.
+        stacks = (task_vars or {}).get("groups", {}).get("several_stacks", ())
+        for name in hosts:
+            if name not in stacks and hosts[name].get("node_availability") in ("drain", "pause"):
                 swarm = (hosts[name].get(HOST_INFO) or {}).get("swarm") or {}
                 resting.append(str(swarm.get("node_id") or name))
         with progress.following(self, task_vars):

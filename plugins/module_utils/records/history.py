@@ -205,10 +205,10 @@ def short_image(image: str) -> str:
 
 
 def configured_counts(settings: Api) -> dict[str, int]:
-    """Return the replicas that a stack's settings have, by service."""
+    """Return each service's replica count from a stack's `settings`."""
     counts = {}
     for name, body in settings.items():
-        # The compose file's parser reports an invalid value and its place.
+        # An invalid count is skipped here, and rejected when the stack file is parsed.
         with suppress(KeyError, TypeError, ValueError):
             counts[name] = int(body["replicas"])
     return counts

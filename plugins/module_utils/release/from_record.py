@@ -12,8 +12,10 @@ from .values_only import running_inputs
 
 
 def from_record(stack: str, running: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the last good release's substitutes for the files: `recorded_secrets`
-    (names in Swarm by short name). `running` is the result of history.summary."""
+    """Return `recorded_secrets`: the last good release's secrets in Swarm, by their short names.
+
+    `running` is the result of history.summary.
+    """
     current = running.get("current") or {}
     # An adopted secret has the name that its first deployer gave it.
     ours = {name: made for made, name in (running.get("adopted") or {}).items()}
@@ -30,8 +32,9 @@ def from_record(stack: str, running: Mapping[str, Any]) -> dict[str, Any]:
 def released_counts(record: Mapping[str, Any], is_plain: bool = False) -> dict[str, int]:
     """Return the counts that a release was configured with, as far as its record tells.
 
-    Earlier versions recorded no `configured`. If the stack `is_plain`, its replicas stand in. A
-    template may derive them from another count, and a scheduled service is recorded with 0.
+    Records up to format 8 lack `configured`. For a plain stack file (`is_plain`) their replica
+    counts are used instead, except the 0 of a scheduled service. A template's are not, because it
+    may compute them from another setting.
     """
     replicas = (record.get("replicas") or {}) if is_plain else {}
     return {

@@ -30,7 +30,7 @@ JOB_SECONDS = 3600
 KEPT_OF_DEPLOY = ("labels", "placement", "resources")
 # This label marks a job that validates secrets: it runs when a secret that it mounts changes.
 CHECKS_SECRETS = "monsterstack.swarm.checks-secrets"
-# This label marks a job that changes no data, so a rollback has nothing of it to undo.
+# This label marks a job that only validates. A rollback does not treat it as a migration.
 READ_ONLY = "monsterstack.swarm.read-only"
 NOT_FOR_JOBS = ("depends_on", "healthcheck", "ports", "restart")
 # This top-level key of a release's file maps each job from `depends_on` to its settings' hash,
