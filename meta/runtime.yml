@@ -49,10 +49,10 @@ action_groups:
     - _service_logins
     - _service_restart
     - _service_spread
+    - _stack
     - _stack_absent
     - _stack_adoption
     - _stack_data
-    - _stack_hold
     - _stack_lint
     - _stack_lock
     - _stack_obstacles
@@ -85,15 +85,43 @@ action_groups:
 # prints its events. service_spread also renews the run's locks, and prints the lines of the result.
 plugin_routing:
   modules:
+    _asset_volumes:
+      action_plugin: monsterstack.swarm._print_failure
     _auto_updates:
+      action_plugin: monsterstack.swarm._print_failure
+    _cis_checks:
       action_plugin: monsterstack.swarm._print_failure
     _client_ports:
       action_plugin: monsterstack.swarm._print_failure
     _closed_ports:
       action_plugin: monsterstack.swarm._print_failure
+    _containers:
+      action_plugin: monsterstack.swarm._print_failure
+    _database_copy:
+      action_plugin: monsterstack.swarm._service_spread
+    _database_handover:
+      action_plugin: monsterstack.swarm._print_failure
+    _database_moved:
+      action_plugin: monsterstack.swarm._print_failure
+    _database_reopen:
+      action_plugin: monsterstack.swarm._service_spread
+    _database_upgrade:
+      action_plugin: monsterstack.swarm._volume_restore
+    _engine_start:
+      action_plugin: monsterstack.swarm._print_failure
     _engine_unit:
       action_plugin: monsterstack.swarm._print_failure
+    _image_info:
+      action_plugin: monsterstack.swarm._print_failure
+    _job_absent:
+      action_plugin: monsterstack.swarm._service_spread
+    _kernel_settings:
+      action_plugin: monsterstack.swarm._print_failure
+    _mount_points:
+      action_plugin: monsterstack.swarm._print_failure
     _new_proxy_wait:
+      action_plugin: monsterstack.swarm._print_failure
+    _node_certificate:
       action_plugin: monsterstack.swarm._print_failure
     _patches:
       action_plugin: monsterstack.swarm._print_failure
@@ -101,46 +129,50 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _postgres_seed:
       action_plugin: monsterstack.swarm._print_failure
+    _private_file:
+      action_plugin: monsterstack.swarm._print_failure
+    _project_owners:
+      action_plugin: monsterstack.swarm._print_failure
     _recovery_data:
       action_plugin: monsterstack.swarm._print_failure
     _recovery_state:
       action_plugin: monsterstack.swarm._print_failure
-    _release_clean_up:
-      action_plugin: monsterstack.swarm._registry_expire
-    _registry_refill:
-      action_plugin: monsterstack.swarm._volume_restore
-    _replacement_state:
-      action_plugin: monsterstack.swarm._print_failure
-    _standby_images:
-      action_plugin: monsterstack.swarm._print_failure
-    _cis_checks:
-      action_plugin: monsterstack.swarm._print_failure
-    _engine_start:
-      action_plugin: monsterstack.swarm._print_failure
-    _image_info:
-      action_plugin: monsterstack.swarm._print_failure
     _registry_login_info:
       action_plugin: monsterstack.swarm._print_failure
-    _job_absent:
+    _registry_prune:
       action_plugin: monsterstack.swarm._service_spread
-    _kernel_settings:
+    _registry_refill:
+      action_plugin: monsterstack.swarm._volume_restore
+    _rehearsal_return:
+      action_plugin: monsterstack.swarm._service_spread
+    _release_clean_up:
+      action_plugin: monsterstack.swarm._registry_expire
+    _replacement_state:
       action_plugin: monsterstack.swarm._print_failure
-    _node_certificate:
-      action_plugin: monsterstack.swarm._print_failure
-    _private_file:
+    _scheduled_jobs:
       action_plugin: monsterstack.swarm._print_failure
     _service_logins:
       action_plugin: monsterstack.swarm._print_failure
-    _stack_spread:
-      action_plugin: monsterstack.swarm._service_spread
     _service_restart:
       action_plugin: monsterstack.swarm._service_spread
+    _stack:
+      action_plugin: monsterstack.swarm._print_failure
     _stack_adoption:
       action_plugin: monsterstack.swarm._print_failure
+    _stack_data:
+      action_plugin: monsterstack.swarm._print_failure
+    _stack_obstacles:
+      action_plugin: monsterstack.swarm._service_spread
     _stack_secrets:
       action_plugin: monsterstack.swarm._print_failure
+    _stack_spread:
+      action_plugin: monsterstack.swarm._service_spread
     _stack_state:
       action_plugin: monsterstack.swarm._service_spread
+    _stack_workers:
+      action_plugin: monsterstack.swarm._print_failure
+    _standby_images:
+      action_plugin: monsterstack.swarm._print_failure
     _swarm_info:
       action_plugin: monsterstack.swarm._print_failure
     _swarm_nodes:
@@ -151,51 +183,19 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _swarm_unlock:
       action_plugin: monsterstack.swarm._print_failure
-    _containers:
-      action_plugin: monsterstack.swarm._print_failure
-    _registry_prune:
-      action_plugin: monsterstack.swarm._service_spread
     _volume_backup:
       action_plugin: monsterstack.swarm._volume_restore
     _volume_backup_info:
       action_plugin: monsterstack.swarm._print_failure
-    _database_moved:
-      action_plugin: monsterstack.swarm._print_failure
-    _database_handover:
-      action_plugin: monsterstack.swarm._print_failure
-    _database_reopen:
-      action_plugin: monsterstack.swarm._service_spread
-    _database_copy:
-      action_plugin: monsterstack.swarm._service_spread
-    _volume_keep:
-      action_plugin: monsterstack.swarm._service_spread
-    _volume_services:
-      action_plugin: monsterstack.swarm._service_spread
-    _project_owners:
-      action_plugin: monsterstack.swarm._print_failure
-    _stack_hold:
-      action_plugin: monsterstack.swarm._print_failure
-    _asset_volumes:
-      action_plugin: monsterstack.swarm._print_failure
-    _mount_points:
-      action_plugin: monsterstack.swarm._print_failure
-    _stack_workers:
-      action_plugin: monsterstack.swarm._print_failure
-    _stack_obstacles:
-      action_plugin: monsterstack.swarm._service_spread
-    _scheduled_jobs:
-      action_plugin: monsterstack.swarm._print_failure
-    _stack_data:
-      action_plugin: monsterstack.swarm._print_failure
     _volume_copy:
       action_plugin: monsterstack.swarm._volume_restore
-    _volume_import:
-      action_plugin: monsterstack.swarm._print_failure
-    _volume_move_plan:
-      action_plugin: monsterstack.swarm._print_failure
     _volume_file:
       action_plugin: monsterstack.swarm._print_failure
-    _database_upgrade:
-      action_plugin: monsterstack.swarm._volume_restore
-    _rehearsal_return:
+    _volume_import:
+      action_plugin: monsterstack.swarm._print_failure
+    _volume_keep:
+      action_plugin: monsterstack.swarm._service_spread
+    _volume_move_plan:
+      action_plugin: monsterstack.swarm._print_failure
+    _volume_services:
       action_plugin: monsterstack.swarm._service_spread

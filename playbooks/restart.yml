@@ -30,10 +30,12 @@
       delegate_to: "{{ item.node }}"
 
     - name: Announce the downtime
-      monsterstack.swarm._downtime:
-        interruption: restart
-        stack: "{{ __stack }}"
-        services: "{{ [service] if service is defined else [] }}"
+      monsterstack.swarm._controller:
+        call: downtime.confirm
+        arguments:
+          interruption: restart
+          stack: "{{ __stack }}"
+          services: "{{ [service] if service is defined else [] }}"
   roles:
     - role: monsterstack.swarm.guard
       guard_stack: "{{ __stack }}"

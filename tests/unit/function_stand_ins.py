@@ -15,7 +15,7 @@ VALIDATE, CREDENTIALS, WORK = "validation.check", "credentials_plan.make", "work
 
 START = 'if __name__ == "__main__":'
 LIBRARY = "ansible_collections.monsterstack.swarm.plugins.module_utils"
-PREFLIGHT = ["action/_preflight_steps"]
+PREFLIGHT = ["action/_controller"]
 PLANNING = ["action/_release_plan"]
 BEGINNING = ["modules/_release_begin"]
 SUPPLYING = [*BEGINNING, "modules/_images_supply"]
@@ -53,6 +53,8 @@ FUNCTIONS = {
     VALIDATE: (
         PREFLIGHT,
         """
+from ..plugin_utils.preflight import validation
+
 validation.check = lambda context, request: validation.Outcome(
     **answer(dict(stage=request.stage), host=context.values["inventory_hostname"])
 )""",
@@ -60,6 +62,8 @@ validation.check = lambda context, request: validation.Outcome(
     CREDENTIALS: (
         PREFLIGHT,
         """
+from ..plugin_utils.preflight import credentials_plan
+
 credentials_plan.make = lambda _loader, context, request: dict(errors=[], warnings=[]) | answer(
     dict(stack=request.wanted.stack), host=context.values["inventory_hostname"]
 )""",
@@ -67,6 +71,8 @@ credentials_plan.make = lambda _loader, context, request: dict(errors=[], warnin
     WORK: (
         PREFLIGHT,
         """
+from ..plugin_utils.preflight import work_plan
+
 work_plan.make = lambda _action, roles, values: answer(
     dict(roles=roles), host=values["inventory_hostname"]
 )""",

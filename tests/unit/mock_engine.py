@@ -57,11 +57,17 @@ def engine(tmp_path):
         server.shutdown()
 
 
+def task_of(module, options, arguments=None):
+    if isinstance(options, str):
+        options = {"call": options, "arguments": arguments or {}}
+    return {f"{OURS}.{module}": options}
+
+
 @pytest.fixture
 def play(tmp_path):
     """Runs {register: (module, options)} on m1, or {register: expression}; returns the results.
 
-    Hosts named m… are managers.
+    A typed function is (module, call, arguments). Hosts named m… are managers.
     """
 
     def run(tasks, hosts=None, words=()):
@@ -73,7 +79,7 @@ def play(tmp_path):
         steps = [
             {"ansible.builtin.set_fact": {f"__{name}": f"{{{{ {task} }}}}"}}
             if isinstance(task, str)
-            else {f"{OURS}.{task[0]}": task[1], "register": f"__{name}", "ignore_errors": True}
+            else {**task_of(*task), "register": f"__{name}", "ignore_errors": True}
             for name, task in tasks.items()
         ]
         results = "{{ {" + ", ".join(f"'{name}': __{name}" for name in tasks) + "} | to_json }}"

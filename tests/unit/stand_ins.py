@@ -2,6 +2,8 @@
 
 A stand-in is an action plugin of the module's name. It notes what it was asked and answers from a
 table, so that a test sees in which order and with what arguments the tasks work.
+The name `MODULE:CALL` replaces one function of a module, and leaves the others as they are. A
+call's `arguments` count as the task's own.
 function_stand_ins.py does the same for functions inside the plugins of preflight and a release.
 """
 
@@ -19,10 +21,12 @@ from tests.unit.function_stand_ins import DEPLOY, FUNCTIONS, patched_plugins
 
 PROJECT = Path(__file__).resolve().parents[2]
 OURS = "monsterstack.swarm"
+CONTROLLER = f"{OURS}._controller"
 # What stands for a module: rows of (arguments that it has to have, answer). The first row that fits
 # and was not used yet counts; the last one that fits is used again and again.
 Answers = dict[str, list[tuple[dict[str, Any], dict[str, Any]]]]
 
+NORMAL = "from ansible.plugins.action.normal import ActionModule"
 STAND_IN = """
 import json
 import os
@@ -31,20 +35,24 @@ from pathlib import Path
 from ansible.plugins.action import ActionBase
 
 
-class ActionModule(ActionBase):
+class ActionModule(globals().get("ActionModule", ActionBase)):
     _requires_connection = False
 
     def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        folder, args = Path(os.environ["STAND_INS"]), self._task.args
-        rows = json.loads((folder / "answers.json").read_text())[self._task.action]
+        folder, args = Path(os.environ["STAND_INS"]), dict(self._task.args)
+        answers = json.loads((folder / "answers.json").read_text())
+        names = (f"{self._task.action}:{args.get('call')}", self._task.action)
+        if not (name := next(filter(answers.__contains__, names), None)):
+            return super().run(tmp, task_vars)
+        ActionBase.run(self, tmp, task_vars)
+        rows, args = answers[name], {**args.pop("arguments", {}), **args}
         used = [json.loads(line)["row"] for line in (folder / "calls").read_text().splitlines()]
         fitting = [
-            (f"{self._task.action} {number}", answer)
+            (f"{name} {number}", answer)
             for number, (wanted, answer) in enumerate(rows)
             if all(args.get(key) == value for key, value in wanted.items())
         ]
-        assert fitting, f"no answer of {self._task.action} to {args}"
+        assert fitting, f"no answer of {name} to {args}"
         row, answer = next((one for one in fitting if one[0] not in used), fitting[-1])
         seen = {}
         for key, value in args.items():
@@ -55,7 +63,7 @@ class ActionModule(ActionBase):
                     text = held.read_text() if held.is_file() else names
                     seen[key] = [oct(held.stat().st_mode & 0o777), text]
         call = {
-            "module": self._task.action, "args": args, "seen": seen, "row": row,
+            "module": name, "args": args, "seen": seen, "row": row,
             "host": task_vars["inventory_hostname"],
         }
         with (folder / "calls").open("a") as file:
@@ -73,7 +81,7 @@ class Played:
     calls: list[dict[str, Any]]
 
     def of(self, *names: str) -> list[dict[str, Any]]:
-        """The calls of these functions, and of modules by the last part of their names."""
+        """The calls of these functions, and of modules or `MODULE:CALL` without the collection."""
         return [call for call in self.calls if _name(call) in names]
 
     def order(self, *names: str) -> list[str]:
@@ -88,7 +96,7 @@ class Played:
 
 def _name(call: dict[str, Any]) -> str:
     name: str = call["module"]
-    return name if name in FUNCTIONS else name.rpartition(".")[2]
+    return name if name in FUNCTIONS else name.split(".", 2)[2]
 
 
 class Stage:
@@ -125,10 +133,12 @@ class Stage:
                 there.symlink_to(source)
         for place, text in patched_plugins(PROJECT, answers).items():
             self._put(self.swarm / place, text)
-        for name in answers.keys() - FUNCTIONS.keys():
+        for name in {key.partition(":")[0] for key in answers.keys() - FUNCTIONS.keys()}:
             space, _dot, short = name.rpartition(".")
             path = self.collections / "ansible_collections" / space.replace(".", "/")
-            self._put(path / f"plugins/action/{short}.py", STAND_IN)
+            action = path / f"plugins/action/{short}.py"
+            real = "" if name in answers else action.read_text() if action.exists() else NORMAL
+            self._put(action, real + STAND_IN)
         for short, text in (modules or {}).items():
             self._put(self.swarm / f"plugins/modules/{short}.py", text)
 

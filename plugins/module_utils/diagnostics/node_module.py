@@ -18,7 +18,7 @@ import zlib
 from collections.abc import Callable, Mapping
 from importlib.machinery import ModuleSpec
 from types import CodeType, ModuleType, SimpleNamespace
-from typing import Any, NoReturn
+from typing import Any, ClassVar, NoReturn
 
 PACKAGE = "plugins"
 
@@ -62,11 +62,13 @@ class Importer:
 class Module:
     """The part of AnsibleModule that such modules use. Its result leaves as SystemExit."""
 
+    given: ClassVar[Mapping[str, Any]]
     check_mode = False
     get_bin_path = staticmethod(shutil.which)
 
-    def __init__(self, given: Mapping[str, Any], argument_spec: Mapping[str, Any]) -> None:
-        self.params = _with_defaults(given, argument_spec)
+    def __init__(self, argument_spec: Mapping[str, Any], **_more: object) -> None:
+        defaults = {name: option.get("default") for name, option in argument_spec.items()}
+        self.params = {**defaults, **self.given}
         self._warnings: list[str] = []
         self.warn = self._warnings.append
 
@@ -77,12 +79,15 @@ class Module:
         self.exit_json(failed=True, **result)
 
 
-def _with_defaults(given: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:
-    params = {name: given.get(name, option.get("default")) for name, option in spec.items()}
-    for name, option in spec.items():
-        if "options" in option and params[name] is not None:
-            params[name] = _with_defaults(params[name], option["options"])
-    return params
+def _replace_ansible() -> None:
+    """Provide what such modules import from Ansible. The command's arguments have their types."""
+    as_given = dict.fromkeys(("str", "int", "float", "bool", "path", "list", "dict"), lambda x: x)
+    parts: dict[str, Any] = {
+        "basic": SimpleNamespace(AnsibleModule=Module),
+        "common.parameters": SimpleNamespace(DEFAULT_TYPE_VALIDATORS=as_given),
+        "secrets": SimpleNamespace(register_secrets=list),
+    }
+    sys.modules.update({f"ansible.module_utils.{name}": part for name, part in parts.items()})
 
 
 def main(name: str, arguments: str, archive: str, cache: str) -> None:
@@ -94,10 +99,8 @@ def main(name: str, arguments: str, archive: str, cache: str) -> None:
     program = importlib.import_module(f"{PACKAGE}.module_utils.diagnostics.node_program")
     controller = program.Controller()
     controller.spawn(controller.send_heartbeats)
-    basic: Any = SimpleNamespace(
-        AnsibleModule=lambda argument_spec, **_more: Module(json.loads(arguments), argument_spec)
-    )
-    sys.modules["ansible.module_utils.basic"] = basic
+    Module.given = json.loads(arguments)
+    _replace_ansible()
     try:
         importlib.import_module(f"{PACKAGE}.modules.{name}").main()
     except SystemExit as end:

@@ -20,7 +20,7 @@ from ...module_utils.results import notifications
 from ...module_utils.results.run_result import RunResult
 from .. import _compat
 from .._compat import cli_option
-from ..runtime import left_out
+from ..runtime import controller_calls, left_out
 from . import masks, notifier, printing, public_values, reports
 from .interruption import OpenReleases
 
@@ -60,6 +60,7 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         del is_conditional
+        controller_calls.preload(task)
         # After clear_host_errors, Ansible continues as if nothing had failed.
         if task.args.get("_raw_params") == "clear_host_errors":
             printing.refused()

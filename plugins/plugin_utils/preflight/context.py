@@ -66,6 +66,7 @@ from ..images.earlier_builds import EarlierBuilds
 from ..release import site_urls, stack_inputs, stack_reader
 from ..release.resolved_stack import ResolvedStack
 from ..release.returns import Return
+from ..runtime.controller_calls import Controller
 from ..runtime.variables import Variables
 from ..stackfile import plain_stacks
 from ..stackfile.documents import complete_stack, compose_document, with_commands
@@ -99,6 +100,10 @@ class Context:
         self.values = given.beside(
             credentials_folder=self._folders.credentials, **rehearsal.overrides(given)
         )
+
+    @classmethod
+    def of(cls, controller: Controller) -> Self:
+        return cls(controller.loader, controller.templar, controller.variables)
 
     def beside(self, **more: Any) -> Self:
         """Return a context with additional variables, such as a task's registered results."""

@@ -34,10 +34,12 @@
   run_once: true
 
 - name: Make | Announce the downtime
-  monsterstack.swarm._downtime:
-    interruption: engine
-    nodes: "{{ [archive_plan.copied_from] }}"
-    alternative: With -e only=volumes nothing stops, and the archive has only the volumes.
+  monsterstack.swarm._controller:
+    call: downtime.confirm
+    arguments:
+      interruption: engine
+      nodes: "{{ [archive_plan.copied_from] }}"
+      alternative: With -e only=volumes nothing stops, and the archive has only the volumes.
   run_once: true
   when: archive_plan.copied_from | length > 0
 

@@ -1,9 +1,11 @@
 ---
 # Called by name, with the cluster's lock: the group in_turn has those of wants_turn, in the order of their turns.
 - name: Announce the downtime
-  monsterstack.swarm._downtime:
-    interruption: drain
-    nodes: "{{ groups['wants_turn'] | select('in', ansible_play_hosts) }}"
+  monsterstack.swarm._controller:
+    call: downtime.confirm
+    arguments:
+      interruption: drain
+      nodes: "{{ groups['wants_turn'] | select('in', ansible_play_hosts) }}"
   run_once: true
 
 # A manager that restarts waits for it, and the only one would be lost without it.

@@ -96,9 +96,11 @@
 
 # A separate update, because Swarm's own rollback returns to the spec before the deployment.
 - name: Prepare | Lower the replica counts while a node is down
-  monsterstack.swarm._stack_hold:
-    stack: "{{ stack_plan.work.stack }}"
-    holds: "{{ stack_plan.work.prepare.holds }}"
+  monsterstack.swarm._stack:
+    call: hold
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
+      holds: "{{ stack_plan.work.prepare.holds }}"
   when: stack_plan.work.prepare.holds | length > 0
 
 - name: Prepare | Give the databases their new passwords

@@ -1,8 +1,10 @@
 ---
 # A release during an outage has run with fewer replicas. Those that do not fit now wait for the node.
 - name: Resume | Restore the replica counts
-  monsterstack.swarm._stack_hold:
-    stack: "{{ stack_plan.work.stack }}"
+  monsterstack.swarm._stack:
+    call: hold
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
   register: __stack_resumed
 
 - name: Resume | Wait for the replicas that fit

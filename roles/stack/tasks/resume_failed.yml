@@ -1,8 +1,10 @@
 ---
 # As resume.yml, after a bad release.
 - name: Resume | Restore the replica counts
-  monsterstack.swarm._stack_hold:
-    stack: "{{ stack_plan.work.stack }}"
+  monsterstack.swarm._stack:
+    call: hold
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
   register: __stack_resumed
 
 - name: Resume | Complete the rollback

@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible.module_utils.basic import AnsibleModule
 
 ROOT = Path(__file__).resolve().parents[3]
 PLUGINS = "ansible_collections.monsterstack.swarm.plugins"
@@ -41,7 +42,7 @@ def spec_of(name: str, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     def ask(_self: Any, argument_spec: dict[str, Any], **_more: Any) -> None:
         raise AskedError(argument_spec)
 
-    monkeypatch.setattr(module.AnsibleModule, "__init__", ask)
+    monkeypatch.setattr(AnsibleModule, "__init__", ask)
     with pytest.raises(AskedError) as asked:
         module.main()
     spec: dict[str, Any] = asked.value.args[0]
@@ -75,7 +76,7 @@ def test_the_documented_options_match_the_argument_spec(
 ) -> None:
     spec = spec_of(name, monkeypatch)
     said = documented[name]["doc"].get("options") or {}
-    if said or not name.startswith("_") or "def main(" in source_of(name):
+    if said or not name.startswith("_") or "__main__" in source_of(name):
         assert plain(said, "suboptions") == plain(spec, "options")
 
 

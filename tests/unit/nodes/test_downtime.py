@@ -86,7 +86,8 @@ def test_downtime_is_always_announced_but_prompts_only_in_a_terminal(
     facts = {"swarm": {"node_id": "m1"}, "single_points": [asdict(one) for one in points()]}
     inventory, playbook = tmp_path / "hosts.json", tmp_path / "play.yml"
     inventory.write_text(json.dumps({"managers": {"hosts": {"m1": {"preflight_host": facts}}}}))
-    task = {"monsterstack.swarm._downtime": {"interruption": "engine", "nodes": ["m1"]}}
+    arguments = {"interruption": "engine", "nodes": ["m1"]}
+    task = {"monsterstack.swarm._controller": {"call": "downtime.confirm", "arguments": arguments}}
     playbook.write_text(json.dumps([{"hosts": "m1", "gather_facts": False, "tasks": [task]}]))
     keyboard, terminal = pty.openpty()
     command = ["ansible-playbook", "-i", inventory, playbook, *options]

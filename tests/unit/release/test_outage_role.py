@@ -12,12 +12,12 @@ STACK = {"services": {"web": {"image": "web:2", "deploy": {"replicas": 3}}}}
 HOLDS = {"web": {"replicas": 1, "stop_first": False}}
 WEB = SERVICE | {"verdict": "converged", "seconds": 1.0}
 CONVERGED = GOOD | {"seconds": 1.0, "services": {"web": WEB}}
-WORK = ("_stack_hold", "docker_stack", "stack_verdict", COMPARE, RECORD, "_stack_release")
+WORK = ("_stack:hold", "docker_stack", "stack_verdict", COMPARE, RECORD, "_stack_release")
 
 
 def release(tmp_path, *verdicts):
     answers = {
-        f"{OURS}._stack_hold": [({"holds": HOLDS}, {}), ({}, {"versions": {"web": 9}})],
+        f"{OURS}._stack:hold": [({"holds": HOLDS}, {}), ({}, {"versions": {"web": 9}})],
         f"{OURS}.stack_verdict": [({}, verdict) for verdict in verdicts],
         f"{OURS}._stack_release": [({"release": 1}, LAST | {"handed_over": json.dumps(STACK)})],
         COMPARE: [({}, PLAN | {"compose": STACK})],
@@ -35,7 +35,7 @@ def deployed_replicas(done):
 def test_a_good_release_is_recorded_after_the_counts_are_restored(tmp_path):
     done = release(tmp_path, CONVERGED)
     assert done.code == 0, done.output
-    assert done.order(*WORK) == [COMPARE, *WORK[:3], "_stack_hold", "stack_verdict", RECORD]
+    assert done.order(*WORK) == [COMPARE, *WORK[:3], "_stack:hold", "stack_verdict", RECORD]
     assert done.of(RECORD)[-1]["args"]["compose"] == STACK
     assert deployed_replicas(done) == [1]
 
@@ -44,7 +44,7 @@ def test_a_good_release_is_recorded_after_the_counts_are_restored(tmp_path):
 def test_a_bad_release_is_rolled_back_before_the_counts_are_restored(tmp_path):
     done = release(tmp_path, BAD, CONVERGED)
     assert done.code == 2, done.output
-    assert done.order(*WORK)[-4:] == [*WORK[1:3], "_stack_hold", "stack_verdict"]
+    assert done.order(*WORK)[-4:] == [*WORK[1:3], "_stack:hold", "stack_verdict"]
     assert deployed_replicas(done) == [1, 1]
 
 
