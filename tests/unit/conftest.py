@@ -36,7 +36,8 @@ def _skip_ansible(event, arguments):
     """Skip the running test when it starts one of Ansible's programs."""
     if event != "subprocess.Popen":
         return
-    if os.path.basename(os.fsdecode(arguments[0])).startswith("ansible"):
+    program, words = os.path.basename(os.fsdecode(arguments[0])), arguments[1]
+    if program.startswith("ansible") or ("ansible" in words and "playbook" in words):
         pytest.skip("it starts Ansible, which bin/test quick leaves to bin/test unit")
 
 

@@ -246,11 +246,10 @@ def test_ps_calls_the_nodes_by_their_inventory_names(start, engine):
 
 
 def test_ps_claims_nothing_about_the_quorum_of_a_manager_that_is_only_slow(
-    hosts, engine, monkeypatch, tmp_path
+    hosts, engine, monkeypatch
 ):
-    program = Path(node_program.__file__).read_text()
-    impatient = write(tmp_path / "node.py", program.replace("SECONDS = 15", "SECONDS = 3"))
-    monkeypatch.setattr(node_program, "__file__", str(impatient))
+    impatient = Path(node_program.__file__).read_bytes().replace(b"SECONDS = 15", b"SECONDS = 3")
+    monkeypatch.setattr(Session.__init__, "__defaults__", (lambda: impatient,))
     engine.routes["/services"] = lambda request: request.rfile.read()
     view = ps.Tasks(Cluster(SimpleNamespace(hosts=hosts), "shop"), "", False).read()
     assert (view.document["quorum"], len(view.document["tasks"])) == (None, 1)
