@@ -7,6 +7,7 @@ from dataclasses import asdict
 from functools import partial
 from typing import Any
 
+from ..module_utils.engine.calls import with_arguments
 from ..module_utils.lint.container_data import stacks_of
 from ..module_utils.model.check_names import VARIABLE
 from ..module_utils.volumes.container_data import DATA_RULE, DATABASE_RULE, keep_command
@@ -24,7 +25,7 @@ class ActionModule(left_out.Skipping):
     """Tells the module what may be lost, and prints its copies and its failures."""
 
     def may_skip(self, _task_vars: Mapping[str, Any]) -> bool:
-        return not self._task.args.get("required")
+        return not self._task.args.get("arguments", {}).get("required")
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
@@ -32,12 +33,13 @@ class ActionModule(left_out.Skipping):
         super().run(tmp, task_vars)
         variables = task_vars or {}
         node = printing.machine(self, variables)
-        args = {**self._task.args, **_excuses(ContainerData(self, variables))}
-        call = partial(self._execute_module, module_args=args, task_vars=variables)
+        options = with_arguments(self._task.args, **_excuses(ContainerData(self, variables)))
+        arguments = options["arguments"]
+        call = partial(self._execute_module, module_args=options, task_vars=variables)
         result = self.unless_unreachable(call, {**variables, "inventory_hostname": node})
         outcomes = [Outcome(**entry) for entry in result.get(RESULT, ())]
         for outcome in (outcome for outcome in outcomes if outcome.volume):
-            line = saved_line(outcome, node, self._task.check_mode, bool(args.get("leaves")))
+            line = saved_line(outcome, node, self._task.check_mode, bool(arguments.get("leaves")))
             if outcome.is_guess:
                 printing.say(self._display, line)
             else:
@@ -48,7 +50,7 @@ class ActionModule(left_out.Skipping):
         entries: dict[str, Any] = {
             RESULT: [{**asdict(outcome), "node": node} for outcome in outcomes]
         }
-        if failures and args.get("required"):
+        if failures and arguments.get("required"):
             remedy = f"To delete the data, add -e {VARIABLE}={DATA_RULE},{DATABASE_RULE}"
             return printing.refuse(self, [*failures, f"No task was removed. {remedy}"], **entries)
         for failure in failures:
@@ -58,7 +60,7 @@ class ActionModule(left_out.Skipping):
 
 
 def _excuses(data: ContainerData) -> dict[str, Any]:
-    """Return the module's options that only a manager's facts and the project's files have."""
+    """Return the module's arguments that only a manager's facts and the project's files have."""
     stacks = stacks_of(data.facts)
     disposable = {
         f"{stack}_{name}": list(service["disposable"])
