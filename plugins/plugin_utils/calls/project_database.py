@@ -1,41 +1,44 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""_project_database: see the module of that name for its documentation."""
+"""Replace a Compose database in the project's files. Their release moves the data."""
 
 import os
 import tempfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..module_utils.engine import private_files
-from ..module_utils.model.hosts import inventory_labels
-from ..module_utils.postgres.database_copy import BY_HAND, NO_MEMBER, CopyError, Database, Target
-from ..module_utils.stackfile.databases import full_name
-from ..module_utils.stackfile.definition import FILE
-from ..module_utils.stackfile.definition_data import Definition
-from ..module_utils.stackfile.postgres_proxy import POSTGRES
-from ..plugin_utils.applications.model import Application
-from ..plugin_utils.backup.setup import FOR_POSTGRES, with_default_repository
-from ..plugin_utils.databases import drafts as database_drafts
-from ..plugin_utils.databases import files as database_files
-from ..plugin_utils.databases import target as database_target
-from ..plugin_utils.databases import version as database_version
-from ..plugin_utils.databases.files import Replacement
-from ..plugin_utils.databases.postgres import versioned_env
-from ..plugin_utils.output import printing
-from ..plugin_utils.preflight.container_data import ContainerData
-from ..plugin_utils.preflight.context import Context
-from ..plugin_utils.preflight.projects import Projects
-from ..plugin_utils.release import further_run
-from ..plugin_utils.release.stack_reader import read_stack
-from ..plugin_utils.runtime.controller_action import ControllerAction
-from ..plugin_utils.scaffold import project, stack_list
-from ..plugin_utils.scaffold.compose_project import listed_files
-from ..plugin_utils.stackfile.selection import defined
+from ...module_utils.engine import private_files
+from ...module_utils.engine.signatures import CallError
+from ...module_utils.model.hosts import inventory_labels
+from ...module_utils.postgres.database_copy import BY_HAND, NO_MEMBER, CopyError, Database, Target
+from ...module_utils.stackfile.databases import full_name
+from ...module_utils.stackfile.definition import FILE
+from ...module_utils.stackfile.definition_data import Definition
+from ...module_utils.stackfile.postgres_proxy import POSTGRES
+from ..applications.model import Application
+from ..backup.setup import FOR_POSTGRES, with_default_repository
+from ..databases import drafts as database_drafts
+from ..databases import files as database_files
+from ..databases import target as database_target
+from ..databases import version as database_version
+from ..databases.files import Replacement
+from ..databases.postgres import versioned_env
+from ..output import printing
+from ..preflight.container_data import ContainerData
+from ..preflight.context import Context
+from ..preflight.projects import Projects
+from ..release import further_run
+from ..release.stack_reader import read_stack
+from ..runtime.controller_calls import Controller
+from ..scaffold import project, stack_list
+from ..scaffold.compose_project import listed_files
+from ..stackfile.selection import defined
 
 EXPORTED = "group_vars/all/00-credentials.yml"
 NO_BACKUPS = (
@@ -43,45 +46,80 @@ NO_BACKUPS = (
     "repository. Set postgres_env.REPOSITORY in the project that owns the cluster: "
     '"Backups" in docs/postgres.md.'
 )
-SPEC: dict[str, Any] = {
-    "service": {"type": "str", "required": True},
-    "found": {"type": "dict", "required": True},
-    "state": {"type": "str", "choices": ["moved", "reverted"], "default": "moved"},
-}
 
 
-class ActionModule(ControllerAction):
-    """Write the files on the controller, and start the runs that release them."""
+@dataclass(frozen=True)
+class Found:
+    """A node's result of `_database_copy`: the old database, and a member of the stack postgres."""
 
-    spec = SPEC
+    database: Database | None = None
+    member: Target | None = None
+    has_repository: bool = False  # of the member
 
-    def work(self, args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        context = self._context = Context(self._loader, self._templar, task_vars)
-        self._service, self._stack = args["service"], context.run.stack
+
+def move(
+    controller: Controller, *, service: str, found: Mapping[str, Found]
+) -> Mapping[str, object]:
+    """Add the stack postgres, an override file and the definition's database, and release them.
+
+    After a failed release, `is_moved` is false in the result, and the task does not fail.
+    """
+    mover = _Mover(controller, service, found)
+    with _explained_failures(service):
+        return mover.move({node: facts.database for node, facts in found.items() if facts.database})
+
+
+def revert(controller: Controller, *, service: str, found: Mapping[str, Found]) -> None:
+    """Restore the definition after a failed release, if the old service runs. Always fails."""
+    context, saved = Context.of(controller), printing.run_file(FILE)
+    definition = Path(context.stack.folder, FILE)
+    again = f"ansible-playbook playbooks/move_database.yml -e from_service={service}"
+    with _explained_failures(service):
+        if not (any(facts.database for facts in found.values()) and saved.exists()):
+            raise CallError(
+                f"The move is not complete. Fix the cause above, and continue with: {again}"
+            )
+        private_files.rewrite(definition, saved.read_bytes())
+        new = Replacement.of(service, list(context.stack.definition.databases))
+        raise CallError(
+            f"The move failed. The stack {context.run.stack} keeps its service {service}, and "
+            f"{FILE} is as it was.",
+            "If a variable was the cause, correct it in "
+            f"{os.path.relpath(definition.with_name(new.file))}, which the next try uses.",
+            f"Fix the cause above, and run: {again}",
+        )
+
+
+@contextmanager
+def _explained_failures(service: str) -> Iterator[None]:
+    try:
+        yield
+    except (AnsibleError, OSError, ValueError) as problem:
+        raise CallError(str(problem)) from problem
+    except CopyError as problem:
+        raise CallError(f"service {service}: {problem}") from problem
+
+
+class _Mover:
+    """Writes the files on the controller, and starts the runs that release them."""
+
+    def __init__(self, controller: Controller, service: str, found: Mapping[str, Found]) -> None:
+        self._controller, self._display = controller, controller.display
+        self._dry = controller.check_mode
+        context = self._context = Context.of(controller)
+        self._service, self._stack = service, context.run.stack
         self._definition = Path(context.stack.folder, FILE)
-        self._saved = printing.run_file(FILE)
         self._clients: Sequence[str] = ()
         self._stacks = context.hosts.facts(context.hosts.primary).get("stacks") or {}
-        found = {n: Database(**r["database"]) for n, r in args["found"].items() if "database" in r}
-        self._members = {
-            n: Target(**r["member"]) for n, r in args["found"].items() if "member" in r
-        }
-        self._repositories = [
-            r["has_repository"] for r in args["found"].values() if "has_repository" in r
-        ]
-        try:
-            if args["state"] == "reverted":
-                return printing.refuse(self, self._revert(is_running=bool(found)))
-            return self._move(found)
-        except (AnsibleError, OSError, ValueError) as problem:
-            return printing.refuse(self, str(problem))
-        except CopyError as problem:
-            return printing.refuse(self, f"service {self._service}: {problem}")
+        self._members = {node: facts.member for node, facts in found.items() if facts.member}
+        self._repositories = [facts.has_repository for facts in found.values() if facts.member]
 
-    def _move(self, found: Mapping[str, Database]) -> dict[str, Any]:
-        service, stack, dry = self._service, self._stack, self._task.check_mode
+    def move(self, found: Mapping[str, Database]) -> Mapping[str, object]:
+        service, stack, dry = self._service, self._stack, self._dry
         databases = self._context.stack.definition.databases
-        key = next((key for key, one in databases.items() if one.get("replaces") == service), "")
+        key = next(
+            (key for key, entry in databases.items() if entry.get("replaces") == service), ""
+        )
         services = self._stacks.get(stack, {}).get("services", {})
         if key and service not in services:
             return self._end(f"{service}: the database {full_name(stack, key)} has replaced it")
@@ -93,11 +131,13 @@ class ActionModule(ControllerAction):
         if found and self._loses_backups():
             raise CopyError(NO_BACKUPS)
         new = Replacement(service, key) if key else Replacement.of(service, list(databases))
-        warnings = [text for one in found.items() for text in self._check_target(*one)]
+        warnings = [text for node in found for text in self._check_target(node, found[node])]
         files = {} if key else self._files(new, *next(iter(found.items())))
         # The further runs have no terminal to ask in.
-        data = ContainerData(self, self._context.values.raw)
-        stopped = [one for one in data.tasks if one.stack == stack and one.service in self._clients]
+        data = ContainerData(self._controller, self._context.values.raw)
+        stopped = [
+            task for task in data.tasks if task.stack == stack and task.service in self._clients
+        ]
         if (at_risk := data.protect(stopped)).get("failed"):
             return at_risk
         if dry:
@@ -120,14 +160,14 @@ class ActionModule(ControllerAction):
         ]  # fmt: skip
         return printing.say(self._display, lines) | {"changed": True, "is_moved": True}
 
-    def _end(self, text: str) -> dict[str, Any]:
+    def _end(self, text: str) -> Mapping[str, object]:
         """Turn off the maintenance page that an interrupted run has left."""
         hosts = self._context.hosts
         if self._stack not in hosts.facts(hosts.primary).get("move_pages", ()):
             return printing.say(self._display, f"{text} already.") | {"is_moved": True}
-        if not (self._task.check_mode or self._run("rolling_update", **self._as_it_runs)):
+        if not (self._dry or self._run("rolling_update", **self._as_it_runs)):
             return {"changed": True, "is_moved": False}
-        text += f". The maintenance page {'would go' if self._task.check_mode else 'is'} off."
+        text += f". The maintenance page {'would go' if self._dry else 'is'} off."
         return printing.say(self._display, text) | {"changed": True, "is_moved": True}
 
     def _check_target(self, node: str, database: Database) -> list[str]:
@@ -221,7 +261,7 @@ class ActionModule(ControllerAction):
         context, paths = self._context, listed_files(self._definition)
         templar, keys = context.values.templar, ("dialect", "profiles")
         own = Definition.of(
-            defined(self._loader, templar, str(self._definition), keys) if paths else {}
+            defined(self._controller.loader, templar, str(self._definition), keys) if paths else {}
         )
         if not own.is_compose:
             raise ValueError(
@@ -232,7 +272,7 @@ class ActionModule(ControllerAction):
             printing.say(self._display, f"kept {os.path.relpath(override)}")
         else:
             plain = read_stack(
-                self._loader, templar, context.locate(self._stack), context.stack.tag
+                self._controller.loader, templar, context.locate(self._stack), context.stack.tag
             )
             application = Application(paths, profiles=own.profiles)
             if self._service not in application.services:
@@ -244,7 +284,7 @@ class ActionModule(ControllerAction):
         self._clients = clients
         printing.say(self._display, f"These services stop for the copy: {', '.join(clients)}.")
         text = self._definition.read_bytes()
-        self._saved.write_bytes(text)
+        printing.run_file(FILE).write_bytes(text)  # for `revert`
         return files | {
             self._definition: new.definition(text.decode(), clients, database.extensions)
         }
@@ -274,12 +314,12 @@ class ActionModule(ControllerAction):
 
     def _write(self, path: Path, text: str) -> None:
         verb = "change" if path.exists() else "create"
-        if not self._task.check_mode:
+        if not self._dry:
             if verb == "change":
                 private_files.rewrite(path, text)
             else:
                 project.create(path, project.File(text.encode))
-        done = f"would {verb}" if self._task.check_mode else f"{verb}d"
+        done = f"would {verb}" if self._dry else f"{verb}d"
         printing.say(self._display, f"{done} {os.path.relpath(path)}")
 
     def _release(self) -> bool:
@@ -298,17 +338,5 @@ class ActionModule(ControllerAction):
                 show(f"{os.path.relpath(exported)} has the key of PostgreSQL's backups.")
         return self._run("rolling_update", **self._as_it_runs)
 
-    def _revert(self, is_running: bool) -> list[str]:
-        """Restore the definition if the old service runs, and return the message."""
-        again = f"ansible-playbook playbooks/move_database.yml -e from_service={self._service}"
-        if not (is_running and self._saved.exists()):
-            return [f"The move is not complete. Fix the cause above, and continue with: {again}"]
-        private_files.rewrite(self._definition, self._saved.read_bytes())
-        new = Replacement.of(self._service, list(self._context.stack.definition.databases))
-        return [
-            f"The move failed. The stack {self._stack} keeps its service {self._service}, and "
-            f"{FILE} is as it was.",
-            "If a variable was the cause, correct it in "
-            f"{os.path.relpath(self._definition.with_name(new.file))}, which the next try uses.",
-            f"Fix the cause above, and run: {again}",
-        ]
+
+CALLS = (move, revert)
