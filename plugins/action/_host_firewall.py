@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""host_firewall: the rules are kept only when a new login succeeds. See the module's documentation.
+"""The action of _host_firewall: the rules are kept only when a new login succeeds.
 
 The connection over which they were loaded proves nothing: established ones stay open.
 """
@@ -30,19 +30,18 @@ class ActionModule(ActionBase):
         return told(self, self._work(task_vars or {}), task_vars)
 
     def _work(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        loaded: dict[str, Any] = self._execute_module(
-            module_args={**self._task.args, "step": "armed"}, task_vars=task_vars
-        )
+        loaded: dict[str, Any] = self._execute_module(task_vars=task_vars)
         if loaded.get("failed") or not loaded.get("changed") or self._task.check_mode:
             return loaded
         began = time.monotonic()
         name = str(task_vars.get("inventory_hostname") or "the host")
-        confirmed, why = self._reconnect("confirmed", task_vars, REVERT_SECONDS)
+        confirmation = {**self._task.args, "call": "confirm"}
+        confirmed, why = self._reconnect(confirmation, task_vars, REVERT_SECONDS)
         if confirmed is not None and not confirmed.get("reverted"):
             return {**loaded, **{k: v for k, v in confirmed.items() if k != "reverted"}}
         if confirmed is None:
             left = REVERT_SECONDS + GRACE - (time.monotonic() - began)
-            confirmed, why = self._reconnect("seen", task_vars, left)
+            confirmed, why = self._reconnect({"call": "read_outcome"}, task_vars, left)
         if confirmed is None:
             text = (
                 f"{name} accepts no new login since its firewall was loaded ({why}). It was set "
@@ -63,7 +62,7 @@ class ActionModule(ActionBase):
         return {"changed": False, "failed": True, "msg": text}
 
     def _reconnect(
-        self, step: str, task_vars: dict[str, Any], seconds: float
+        self, options: dict[str, Any], task_vars: dict[str, Any], seconds: float
     ) -> tuple[dict[str, Any] | None, str]:
         """Run the module over a new connection, retrying for `seconds`. Return (its result, ""), or
         (None, the last connection error)."""
@@ -74,7 +73,7 @@ class ActionModule(ActionBase):
                 if self._connection.transport != "local":
                     self._connection.reset()
                 answer: dict[str, Any] = self._execute_module(
-                    module_args={**self._task.args, "step": step}, task_vars=task_vars
+                    module_args=options, task_vars=task_vars
                 )
             except AnsibleConnectionFailure as error:
                 why = " ".join(str(error).split())

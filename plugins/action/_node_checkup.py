@@ -4,17 +4,19 @@
 
 from typing import Any
 
+from ..module_utils.engine.calls import with_arguments
 from ..plugin_utils.output import printing
 
 
 class ActionModule(printing.Speaking):
-    """Runs the module, and gives it the path of the results file for the option `job`."""
+    """Runs the module, and gives it the path of the results file for the argument `job`."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
         # The module waits on the node. Polling with async_status starts Python for every attempt.
-        if job := self._task.args.get("job"):
+        if job := self._task.args.get("arguments", {}).get("job"):
             folder = self.get_shell_option("async_dir", default="~/.ansible_async")
-            self._task.args["job"] = f"{folder}/{str(job).rpartition('/')[2]}"
+            path = f"{folder}/{str(job).rpartition('/')[2]}"
+            self._task.args = with_arguments(self._task.args, job=path)
         return super().run(tmp, task_vars)

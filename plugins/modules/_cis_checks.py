@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -10,12 +9,11 @@ short_description: "[PRIVATE] The checks of the CIS Docker Benchmark that a node
 description:
   - Looks at the engine, its files, the running containers and their processes, and at the Swarm.
   - What a container may do is read from its process in the kernel, not from what was asked for.
-  - Changes nothing. Returns no environment and no secrets.
+  - Needs root. Changes nothing. Returns no environment and no secrets.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-notes:
-  - Needs root.
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -24,12 +22,12 @@ import glob
 import grp
 import os
 import pwd
+from collections.abc import Mapping
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ..module_utils.diagnostics import cis
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine
 from ..module_utils.engine.sockets import parse_sockets
 from ..module_utils.hosts.system import lacks_apparmor_parser
 
@@ -43,6 +41,8 @@ FILES = (
     "/run/docker.sock",
     "/run/containerd/containerd.sock",
 )
+
+calls = Calls()
 
 
 def read(path: str) -> str | None:
@@ -103,37 +103,35 @@ def containers(engine: Engine) -> list[dict[str, Any]]:
     return found
 
 
-def main() -> None:
-    module = AnsibleModule(argument_spec=dict(ENGINE_OPTIONS), supports_check_mode=True)
-    engine = Engine(module.params["docker_host"])
-    try:
-        info = engine.get("/info")
-        swarm = info.get("Swarm") or {}
-        manager = bool(swarm.get("ControlAvailable"))
-        services = engine.get("/services") if manager else []
-        facts = {
-            "info": info,
-            "manager": manager,
-            "managers": swarm.get("Managers") or 0,
-            "spec": (swarm.get("Cluster") or {}).get("Spec") or {},
-            "idle_apparmor": lacks_apparmor_parser(),
-            "daemon_json": cis.settings_of(read("/etc/docker/daemon.json")),
-            "files": file_facts(),
-            "docker_users": docker_users(),
-            "engine_ports": engine_ports(),
-            "containers": containers(engine),
-            "services": services,
-            "networks": engine.get("/networks"),
-            "mesh_ports": [
-                port["PublishedPort"]
-                for service in services
-                for port in (service.get("Endpoint") or {}).get("Ports") or []
-            ],
-        }
-    except EngineError as error:
-        module.fail_json(msg=str(error))
-    module.exit_json(changed=False, checks=cis.evaluate(facts))
+@calls.add(supports_check_mode=True)
+def audit(engine: Engine) -> Mapping[str, object]:
+    info = engine.get("/info")
+    swarm = info.get("Swarm") or {}
+    manager = bool(swarm.get("ControlAvailable"))
+    services = engine.get("/services") if manager else []
+    facts = {
+        "info": info,
+        "manager": manager,
+        "managers": swarm.get("Managers") or 0,
+        "spec": (swarm.get("Cluster") or {}).get("Spec") or {},
+        "idle_apparmor": lacks_apparmor_parser(),
+        "daemon_json": cis.settings_of(read("/etc/docker/daemon.json")),
+        "files": file_facts(),
+        "docker_users": docker_users(),
+        "engine_ports": engine_ports(),
+        "containers": containers(engine),
+        "services": services,
+        "networks": engine.get("/networks"),
+        "mesh_ports": [
+            port["PublishedPort"]
+            for service in services
+            for port in (service.get("Endpoint") or {}).get("Ports") or []
+        ],
+    }
+    return {"checks": cis.evaluate(facts)}
 
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

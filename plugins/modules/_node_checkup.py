@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -18,44 +17,11 @@ description:
   - From inside the network namespace of a task it resolves each service of the same networks and
     asks the service's address and each of its tasks.
   - Reads certificates, disks and memory. Changes nothing and installs nothing.
+  - Needs root, for raw sockets and network namespaces. Nodes with IPv6 addresses are not probed.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  address:
-    description: The IPv4 address that this node has in the Swarm. Required without O(job).
-    type: str
-  peers:
-    description: Addresses of the other nodes, by name.
-    type: dict
-    default: {}
-  managers:
-    description: Names of those nodes that are managers.
-    type: list
-    elements: str
-    default: []
-  data_port:
-    description: UDP port of the overlay networks. Required without O(job).
-    type: int
-  seconds:
-    description: After how long the check ends when not everything was heard.
-    type: int
-    default: 12
-  data_root:
-    description: Where the engine keeps its data.
-    type: str
-    default: /var/lib/docker
-  containerd_root:
-    description: Where containerd keeps its data, images included with newer engines.
-    type: str
-    default: /var/lib/containerd
-  job:
-    description:
-      - The C(ansible_job_id) of a checkup that works in the background (C(async) with C(poll=0)).
-      - Waits for its result and removes its results file from the node.
-    type: str
-notes:
-  - Needs root, for raw sockets and network namespaces. Nodes with IPv6 addresses are not probed.
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -66,7 +32,7 @@ import socket
 import struct
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -76,7 +42,9 @@ from ..module_utils.diagnostics import disks
 from ..module_utils.diagnostics.expiry import read_registry_certificates
 from ..module_utils.diagnostics.packets import Exchange
 from ..module_utils.engine import async_job, inside
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine, EngineError
+from ..module_utils.engine.signatures import CallError
 from ..module_utils.engine.sockets import parse_sockets
 from ..module_utils.hosts.node_certificate import parse_certificate
 from ..module_utils.hosts.system import read
@@ -87,6 +55,8 @@ from ..module_utils.rollout import task_ends
 SERVICE_LABEL = "com.docker.swarm.service.name"
 TASK_LABEL = "com.docker.swarm.task.id"
 JOB_TIMEOUT = 900  # seconds; longer than any checkup
+
+calls = Calls()
 
 
 class Background(threading.Thread):
@@ -125,7 +95,7 @@ def interface_mtu(address: str) -> int | None:
     return None
 
 
-def ports_of(peers: dict[str, str], managers: list[str]) -> dict[str, dict[str, str]]:
+def ports_of(peers: Mapping[str, str], managers: Sequence[str]) -> dict[str, dict[str, str]]:
     """Return the state of each peer's Swarm TCP ports."""
     wanted = [f"{name} {GOSSIP_PORT}" for name in peers]
     wanted += [f"{name} {CLUSTER_PORT}" for name in managers if name in peers]
@@ -149,8 +119,10 @@ def view_from(engine: Engine, container: str, network: str) -> dict[str, Any] | 
     if not (found and pid):
         return None
     services = parse_services(found)
-    addresses = [one["vip"] for one in services.values() if one["vip"]]
-    addresses += [t["address"] for one in services.values() for t in one["tasks"].values()]
+    addresses = [service["vip"] for service in services.values() if service["vip"]]
+    addresses += [
+        task["address"] for service in services.values() for task in service["tasks"].values()
+    ]
     try:
         names = inside.each_inside(pid, inside.resolve, list(services))
         reached = inside.each_inside(pid, inside.knock, sorted(set(addresses)))
@@ -210,7 +182,7 @@ def read_mesh(engine: Engine) -> dict[str, dict[str, Any]]:
 
 def probe_published_ports(services: dict[str, dict[str, Any]], address: str) -> dict[str, str]:
     """Return the state of each port that these services publish."""
-    ports = sorted({str(port) for one in services.values() for port in one["published"]})
+    ports = sorted({str(port) for service in services.values() for port in service["published"]})
     # Three attempts reach different tasks, so a task that has just ended causes no failure.
     return inside.each_inside(None, lambda port: inside.knock(address, int(port), tries=3), ports)
 
@@ -240,54 +212,50 @@ def memory() -> dict[str, int]:
     return {"total": values.get("MemTotal", 0), "available": values.get("MemAvailable", 0)}
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "address": {"type": "str"},
-            "peers": {"type": "dict", "default": {}},
-            "managers": {"type": "list", "elements": "str", "default": []},
-            "data_port": {"type": "int"},
-            "seconds": {"type": "int", "default": 12},
-            "data_root": {"type": "str", "default": "/var/lib/docker"},
-            "containerd_root": {"type": "str", "default": "/var/lib/containerd"},
-            "job": {"type": "str"},  # The action turns the ID into a path.
-            **ENGINE_OPTIONS,
-        },
-        required_one_of=[("address", "job")],
-        required_together=[("address", "data_port")],
-        supports_check_mode=True,
-    )
-    params = module.params
-    if params["job"]:
-        module.exit_json(**async_job.collect(Path(params["job"]), JOB_TIMEOUT))
-    address, peers = params["address"], params["peers"]
+@calls.add(supports_check_mode=True)
+def examine(
+    module: AnsibleModule,
+    *,
+    address: str,
+    peers: Mapping[str, str],
+    managers: Sequence[str],
+    data_port: int,
+    seconds: int = 12,
+    data_root: str = "/var/lib/docker",
+    containerd_root: str = "/var/lib/containerd",
+) -> Mapping[str, object]:
+    """Listen until everything was heard, at most for `seconds`.
+
+    `address` is this node's in the Swarm, and `peers` has the other nodes' by name. `managers` are
+    names. `data_port` is the UDP port of the overlay networks. Newer engines keep their images in
+    `containerd_root`.
+    """
     try:
         for ip in (address, *peers.values()):
             socket.inet_pton(socket.AF_INET, ip)
     except OSError:
-        module.fail_json(
-            msg=f"{ip} is not an IPv4 address: the packets of this check need the addresses that "
+        raise CallError(
+            f"{ip} is not an IPv4 address: the packets of this check need the addresses that "
             "the nodes have in the Swarm, not names."
-        )
+        ) from None
     mtu = interface_mtu(address)
-    tcp = Background(lambda: ports_of(peers, params["managers"]))
-    engine = Background(lambda: inspect_engine(params["docker_host"], address))
+    tcp = Background(lambda: ports_of(peers, managers))
+    engine = Background(lambda: inspect_engine(module.params["docker_host"], address))
     registries = Background(read_registry_certificates)
-    exchange = Exchange(address, peers.values(), params["data_port"], mtu or 1500)
+    exchange = Exchange(address, peers.values(), data_port, mtu or 1500)
     began = time.monotonic()
     try:
-        heard = exchange.run(params["seconds"]) if peers else {}
+        heard = exchange.run(seconds) if peers else {}
     except PermissionError as error:
-        module.fail_json(msg=f"raw sockets need root: add become: true ({error}).")
-    seconds = round(time.monotonic() - began, 1)
+        raise CallError(f"raw sockets need root: add become: true ({error}).") from error
+    elapsed = round(time.monotonic() - began, 1)
     engine_facts = engine.result()
-    certificate = Path(params["data_root"], "swarm/certificates/swarm-root-ca.crt")
+    certificate = Path(data_root, "swarm/certificates/swarm-root-ca.crt")
     pem = certificate.read_text(encoding="ascii") if certificate.exists() else ""
-    module.exit_json(
-        changed=False,
-        seconds=seconds,
-        interface_mtu=mtu,
-        peers={
+    return {
+        "seconds": elapsed,
+        "interface_mtu": mtu,
+        "peers": {
             name: {
                 **{k: v for k, v in dataclasses.asdict(heard[peer]).items() if k[0] != "_"},
                 "tcp": tcp.result()[name],
@@ -295,12 +263,23 @@ def main() -> None:
             for name, peer in peers.items()
         },
         **engine_facts,
-        root_certificate_not_after=parse_certificate(pem)["not_after"],
-        registries=registries.result(),
-        disks=disks.measure(params["data_root"], params["containerd_root"], *disks.SYSTEM),
-        memory=memory(),
-    )
+        "root_certificate_not_after": parse_certificate(pem)["not_after"],
+        "registries": registries.result(),
+        "disks": disks.measure(data_root, containerd_root, *disks.SYSTEM),
+        "memory": memory(),
+    }
 
+
+@calls.add(supports_check_mode=True)
+def collect(*, job: str) -> Mapping[str, object]:
+    """Wait for the result of a checkup in the background, and remove its results file.
+
+    The task gives the `ansible_job_id`, which the action turns into that file's path.
+    """
+    return async_job.collect(Path(job), JOB_TIMEOUT)
+
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

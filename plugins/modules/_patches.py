@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -6,67 +5,108 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _patches
-short_description: "[PRIVATE] Download or install package updates, except the engine's"
-description:
-  - Keeps held packages and edited configuration files. It never reboots.
-  - With apt, it removes old kernels and the installed downloads. dnf does that by itself.
+short_description: "[PRIVATE] List, download and install package updates, except the engine's"
+description: It never reboots the host.
 extends_documentation_fragment:
   - monsterstack.swarm.private
-options:
-  state:
-    description:
-      - V(downloaded) refreshes the lists, also in check mode, and fills the package cache.
-    type: str
-    choices: [downloaded, installed]
-    required: true
-  lock_timeout:
-    description: Seconds to wait for another program that holds a lock of apt.
-    type: int
-    default: 600
+  - monsterstack.swarm.calls
+  - monsterstack.swarm.engine
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
-from dataclasses import asdict, replace
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Literal
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.engine.calls import Calls, Changed
+from ..module_utils.engine.signatures import CallError
 from ..module_utils.engine.waiting import wait_until
-from ..module_utils.hosts import patches, system, updates
+from ..module_utils.hosts import auto_updates, patches, system, updates
+
+LOCK_SECONDS = 600  # to wait for another program that holds a lock of apt
+
+calls = Calls()
 
 
-def apply_state(module: AnsibleModule) -> tuple[bool, patches.Pending]:
-    """Return whether packages change, and what is pending afterwards. Raises PackageError."""
-    manager, state = patches.host_manager(), module.params["state"]
-    wait_until(lambda: not system.package_lock(), module.params["lock_timeout"], 2)
-    if state == "downloaded":
-        manager.refresh()
-    pending = manager.pending()
-    if module.check_mode or not pending.packages:
-        return state == "installed" and bool(pending.packages), pending
-    if state == "downloaded":
-        manager.download()
-        return False, pending
-    manager.install()
-    return True, manager.pending()
+@dataclass(frozen=True)
+class Updates:
+    changed: bool
+    pending: patches.Pending
+    summary: str
 
 
-def main() -> None:
-    states = ["downloaded", "installed"]
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "choices": states, "required": True},
-            "lock_timeout": {"type": "int", "default": 600},
-        },
-        supports_check_mode=True,
-    )
+@calls.add(supports_check_mode=True)
+def list_pending() -> Updates:
+    """Read the package lists without refreshing them. An error is a part of the result."""
     try:
-        changed, pending = apply_state(module)
+        pending = patches.host_manager().pending()
     except patches.PackageError as error:
-        module.fail_json(msg=str(error))
-    pending = replace(pending, reboot=patches.reboot_reason())
-    module.exit_json(changed=changed, pending=asdict(pending), summary=updates.summary(pending))
+        pending = patches.Pending(error=str(error))
+    return _report(False, pending)
 
+
+@calls.add(supports_check_mode=True, errors=(patches.PackageError,))
+def download(check_mode: bool, *, lock_timeout: int = LOCK_SECONDS) -> Updates:
+    """Refresh the lists, also in a dry run, and fill the package cache."""
+    manager = patches.host_manager()
+    _wait_for_lock(lock_timeout)
+    manager.refresh()
+    pending = manager.pending()
+    if pending.packages and not check_mode:
+        manager.download()
+    return _report(False, pending)
+
+
+@calls.add(supports_check_mode=True, errors=(patches.PackageError,))
+def install(check_mode: bool, *, lock_timeout: int = LOCK_SECONDS) -> Updates:
+    """Install the updates, and keep held packages and edited configuration files.
+
+    With apt, this removes old kernels and the installed downloads. dnf does that by itself.
+    """
+    manager = patches.host_manager()
+    _wait_for_lock(lock_timeout)
+    pending = manager.pending()
+    if check_mode or not pending.packages:
+        return _report(bool(pending.packages), pending)
+    manager.install()
+    return _report(True, manager.pending())
+
+
+def _wait_for_lock(seconds: int) -> None:
+    wait_until(lambda: not system.package_lock(), seconds, 2)
+
+
+def _report(changed: bool, pending: patches.Pending) -> Updates:
+    pending = replace(pending, reboot=patches.reboot_reason())
+    return Updates(changed, pending, updates.summary(pending))
+
+
+@calls.add(supports_check_mode=True)
+def configure_automatic(
+    module: AnsibleModule, *, mode: Literal["unmanaged", "nightly", "never"]
+) -> Changed:
+    """Keep unattended-upgrades and needrestart, or dnf-automatic, from restarting Docker.
+
+    This installs none of them. `mode` says whether they install security updates, and `unmanaged`
+    keeps the host's setting.
+    """
+    files = auto_updates.outdated_files(system.package_manager(), mode)
+    for name, text in () if module.check_mode else files.items():
+        draft = Path(module.tmpdir, "config")
+        try:
+            Path(name).parent.mkdir(parents=True, exist_ok=True)
+            draft.write_text(text, encoding="utf-8")
+        except OSError as error:
+            raise CallError(f"{name} cannot be written: {error.strerror}") from error
+        module.atomic_move(str(draft), name)
+    # There is no diff, because dnf-automatic's file can hold a mail password.
+    return Changed(bool(files))
+
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,47 +6,27 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _scheduled_jobs
 short_description: "[PRIVATE] List scheduled jobs, read their logs, or run one now"
-description:
-  - Runs on a manager.
+description: Runs on a manager.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  do:
-    description:
-      - V(run) waits for the run's end.
-      - V(ping) only finds out whether this manager has a quorum.
-    type: str
-    choices: [ping, list, logs, run]
-    default: list
-  stack:
-    description: The stack; by default all.
-    type: str
-    default: ""
-  job:
-    description: The scheduled service, with or without its stack's name.
-    type: str
-    default: ""
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-problem:
-  description: Why the run or the ping failed, or an empty string.
-  returned: success
-  type: str
-"""
 
 import base64
 import time
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field
+from typing import Literal
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, short_name
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine, EngineError, short_name
+from ..module_utils.engine.signatures import CallError
 from ..module_utils.engine.waiting import attempts
 from ..module_utils.jobs import report as scheduled_jobs
 from ..module_utils.jobs import runner as job_runner
@@ -55,15 +34,20 @@ from ..module_utils.jobs import runs as job_runs
 from ..module_utils.jobs.state import ConflictError, Job, Result, Run, read_jobs
 from ..module_utils.model.text import did_you_mean
 
+calls = Calls()
 
-class JobError(Exception):
+
+class JobError(CallError):
     """The request cannot be met; the message is for the user."""
+
+    def __init__(self, text: str) -> None:
+        super().__init__(text, findings=[text])
 
 
 @dataclass(frozen=True)
 class Response:
     lines: list[str] = field(default_factory=list)
-    problem: str = ""
+    problem: str = ""  # why the run or the ping failed
     changed: bool = False
 
 
@@ -129,54 +113,45 @@ def run_now(engine: Engine, job: Job, dry: bool) -> Response:
     raise JobError(f"The result of {job.name} is unknown, because the swarm does not respond.")
 
 
-def respond(engine: Engine, do: str, stack: str, name: str, dry: bool) -> Response:
-    """Do the module's work. Raises JobError and EngineError."""
+@calls.add(supports_check_mode=True)
+def respond(
+    engine: Engine,
+    check_mode: bool,
+    *,
+    do: Literal["list", "logs", "run"] = "list",
+    stack: str = "",
+    job: str = "",
+) -> Response:
+    """`job` is a scheduled service, with or without its stack's name. No `stack` means all."""
     now = time.time()
-    jobs = [job for job in read_jobs(engine, now) if stack in ("", job.stack)]
-    if name or do != "list":
-        jobs = [choose(jobs, name)]
+    jobs = [listed for listed in read_jobs(engine, now) if stack in ("", listed.stack)]
+    if job or do != "list":
+        jobs = [choose(jobs, job)]
     tasks, nodes = engine.get("/tasks"), engine.get("/nodes")
-    for job in jobs:
-        job_runs.evaluate(job, tasks, nodes, now)
+    for listed in jobs:
+        job_runs.evaluate(listed, tasks, nodes, now)
     if do == "run":
-        return run_now(engine, jobs[0], dry)
+        return run_now(engine, jobs[0], check_mode)
     if do == "logs":
         logs = [log_lines(engine, jobs[0], run) for run in reversed(jobs[0].state.runs)]
-        return Response([line for log in logs for line in log] or [f"{name} has not run yet."])
-    rows = [asdict(scheduled_jobs.row(job, now)) for job in jobs]
+        return Response([line for log in logs for line in log] or [f"{job} has not run yet."])
+    rows = [asdict(scheduled_jobs.row(listed, now)) for listed in jobs]
     problems = [f"! {finding}" for finding in scheduled_jobs.findings_of(rows)]
     nothing = f"No job is scheduled{f' in the stack {stack}' if stack else ''}."
     return Response(scheduled_jobs.table(rows) + problems or [nothing])
 
 
-def ping(docker_host: str) -> Response:
+@calls.add(supports_check_mode=True)
+def ping(module: AnsibleModule) -> Response:
+    """Find out whether this manager has a quorum."""
     try:
-        Engine(docker_host, within=12).get("/nodes")
+        Engine(module.params["docker_host"], within=12).get("/nodes")
     except EngineError as error:
         return Response(problem=str(error))
     return Response()
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "do": {"type": "str", "choices": ["ping", "list", "logs", "run"], "default": "list"},
-            "stack": {"type": "str", "default": ""},
-            "job": {"type": "str", "default": ""},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    do, stack, job, host = (module.params[key] for key in ("do", "stack", "job", "docker_host"))
-    if do == "ping":
-        module.exit_json(**asdict(ping(host)))
-    try:
-        module.exit_json(**asdict(respond(Engine(host), do, stack, job, module.check_mode)))
-    except JobError as error:
-        module.fail_json(msg=str(error), findings=[str(error)])
-    except EngineError as error:
-        module.fail_json(msg=str(error))
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()
