@@ -8,6 +8,7 @@ The module waits on the manager, and renews the locks of this run meanwhile.
 from collections.abc import Mapping
 from typing import Any
 
+from ..module_utils.engine.calls import with_arguments
 from ..module_utils.model.addresses import HOST_INFO
 from ..plugin_utils.output import progress
 from ..plugin_utils.release.run_locks import OwnedAction
@@ -19,13 +20,19 @@ class ActionModule(OwnedAction):
     says_lines = True
 
     def owned(self, args: Mapping[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
-        resting = list(args.get("resting") or [])
-        hosts = (task_vars or {}).get("hostvars") or {}
-        # These hosts stand for stacks, and inherit a manager's variables.
-        stacks = (task_vars or {}).get("groups", {}).get("several_stacks", ())
-        for name in hosts:
-            if name not in stacks and hosts[name].get("node_availability") in ("drain", "pause"):
-                swarm = (hosts[name].get(HOST_INFO) or {}).get("swarm") or {}
-                resting.append(str(swarm.get("node_id") or name))
+        if args["call"] == "drain_node":
+            args = with_arguments(args, resting=resting_nodes(task_vars or {}))
         with progress.following(self, task_vars):
-            return super().owned({**args, "resting": resting}, task_vars)
+            return super().owned(args, task_vars)
+
+
+def resting_nodes(task_vars: Mapping[str, Any]) -> list[str]:
+    resting = []
+    hosts = task_vars.get("hostvars") or {}
+    # These hosts stand for stacks, and inherit a manager's variables.
+    stacks = task_vars.get("groups", {}).get("several_stacks", ())
+    for name in hosts:
+        if name not in stacks and hosts[name].get("node_availability") in ("drain", "pause"):
+            swarm = (hosts[name].get(HOST_INFO) or {}).get("swarm") or {}
+            resting.append(str(swarm.get("node_id") or name))
+    return resting

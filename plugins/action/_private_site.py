@@ -2,12 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """_private_site: see the module of that name for its documentation."""
 
-import os
 from functools import cached_property, partial
-from pathlib import Path
 from typing import Any
 
-from ..module_utils.engine import private_files
 from ..module_utils.model.findings import Finding
 from ..module_utils.stackfile.gate import Privacy
 from ..plugin_utils.output import printing, questions
@@ -15,7 +12,6 @@ from ..plugin_utils.preflight.context import OURS, Context
 from ..plugin_utils.preflight.skip_checks import skip_checks
 from ..plugin_utils.release import further_run, opening
 from ..plugin_utils.release.stack_role import StackAction
-from ..plugin_utils.scaffold import private_mark
 from ..plugin_utils.stackfile.selection import entry_of
 
 # A further run gets this run's options, and these would make it more than an opening.
@@ -34,13 +30,9 @@ class ActionModule(StackAction):
     """No result of this action has the link, which only the screen gets."""
 
     def work(self) -> dict[str, Any]:
-        self._stack, step = str(self._task.args["stack"]), self._task.args["step"]
-        steps = {
-            "link": self._link,
-            "offer": self._offer,
-            "check": self._check,
-            "unmark": self._unmark,
-        }
+        self._stack = str(self._task.args["arguments"]["stack"])
+        steps = {"link": self._link, "offer": self._offer, "check": self._check}
+        step = self._task.args["call"]
         try:
             return {"changed": False, **steps[step]()}
         except (ModuleError, OSError, ValueError) as problem:
@@ -50,12 +42,14 @@ class ActionModule(StackAction):
     def _context(self) -> Context:
         return Context(self._loader, self._templar, self.variables)
 
-    def _read(self, step: str, **options: Any) -> dict[str, Any]:
+    def _read(self, **arguments: object) -> dict[str, Any]:
         # With -vvv, Ansible would print the module's output.
         self._task.no_log, was_hidden = True, self._task.no_log
         self._play_context.no_log = True
         try:
-            result = self.call(stack=self._stack, step=step, **options)
+            result = self.call(
+                call=self._task.args["call"], arguments={"stack": self._stack, **arguments}
+            )
         finally:
             self._task.no_log = self._play_context.no_log = was_hidden
         if result.get("failed"):
@@ -67,7 +61,7 @@ class ActionModule(StackAction):
             self._display.display(link, screen_only=True)
 
     def _link(self) -> dict[str, Any]:
-        site = self._read("link")
+        site = self._read()
         if site["privacy"] == Privacy.OPEN:
             return printing.say(
                 self._display, f"The site of {self._stack} is open: it has no link."
@@ -79,9 +73,9 @@ class ActionModule(StackAction):
 
     def _offer(self) -> dict[str, Any]:
         printing.say(self._display, f"This link lets a browser into {self._stack}:")
-        self._print_links(self._read("link")["links"])
+        self._print_links(self._read()["links"])
         entry = entry_of(self._stack, self._templar)
-        is_clean = self._task.args.get("is_clean") and entry.name == entry.folder
+        is_clean = self._task.args["arguments"].get("is_clean") and entry.name == entry.folder
         if not is_clean:
             return {}
         if not questions.is_confirmed(self._display, f"{UNCHECKED}\nOpen it to everybody?"):
@@ -97,7 +91,7 @@ class ActionModule(StackAction):
         stack = self._context.stack
         (ca,) = self._context.lookup(f"{OURS}_edge_trust")
         accepts = "route-debugger" in (stack.lint.get("ignore") or ())
-        site = self._read("check", ca=str(ca), accepts_debug_page=accepts)
+        site = self._read(ca=str(ca), accepts_debug_page=accepts)
         if site["privacy"] == Privacy.UNROUTED:
             raise ValueError(self._unrouted)
         if site["privacy"] == Privacy.OPEN:
@@ -111,23 +105,6 @@ class ActionModule(StackAction):
         if not self._task.check_mode and questions.is_declined(self._display, "Open the site?"):
             raise ValueError(f"The site of {self._stack} stays private.")
         return {"releases": True}
-
-    def _unmark(self) -> dict[str, Any]:
-        stack, dry = self._context.stack, self._task.check_mode
-        if not stack.definition.private:
-            return {}
-        entry, inventory = entry_of(stack.name, self._templar), self.variables["inventory_dir"]
-        try:
-            file, text = private_mark.removed(entry, Path(stack.file), Path(inventory))
-        except ValueError as problem:
-            remark = f"Warning: a recovery would make the site private again. {problem}"
-            return printing.say(self._display, remark)
-        name = os.path.relpath(file)
-        if dry:
-            return printing.say(self._display, f"would change {name}") | {"changed": True}
-        private_files.rewrite(file, text)
-        line = f"changed {name}. Commit it, so that a recovery opens the site too."
-        return printing.say(self._display, line) | {"changed": True}
 
     @property
     def _unrouted(self) -> str:

@@ -25,7 +25,9 @@ class ActionModule(ActionBase):
         result, hosts = args["result"], args["hosts"]
         if not (hosts and outage.has_unanswered(result)):
             return {"changed": False, "result": result}
-        swarm = self._execute_module("monsterstack.swarm._swarm_info", {}, task_vars=task_vars)
+        swarm = self._execute_module(
+            "monsterstack.swarm._swarm_info", {"call": "read"}, task_vars=task_vars
+        )
         down = outage.down_nodes(swarm.get("nodes", ()), hosts)
         return {
             "changed": False,

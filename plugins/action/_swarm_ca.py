@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""swarm_ca: see the module of that name for its documentation.
+"""The action of the modules _swarm_ca and _swarm_members.
 
 The module waits on the manager, and renews the locks of this run meanwhile.
 """

@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,61 +6,12 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _node_drain
 short_description: "[PRIVATE] Move the work off a node, wait for it, and give it back"
-description:
-  - Runs on a manager. Setting a node to C(drain) stops its tasks first and starts others
-    afterwards, and waits for nothing (moby#34139).
-  - This module first rolls those services over to other nodes, new tasks first, of which less than
-    half would be left. Then it drains the node and waits until the tasks run elsewhere, healthy,
-    and the node has no container of the swarm left.
-  - Tasks that the routing mesh or another network of this manager has forgotten are not counted
-    among those that would be left.
-  - A service that may run on this node only stays down as long as the node is drained.
-  - Refuses when the other nodes have no room, when a service that is to be moved is not whole, and
-    when the managers would lose their quorum without this node.
-  - The availability that the node had is kept in its label C(monsterstack.swarm.maintenance), so
-    an interrupted run is taken up by the next one.
+description: Runs on a manager. The node's label C(monsterstack.swarm.maintenance) keeps its earlier
+  availability, so the next run continues an interrupted one.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  node:
-    description: ID or host name of the node.
-    type: str
-    required: true
-  state:
-    description:
-      - V(drained) moves the work off. If it fails, the node gets its availability back.
-      - V(restored) waits until the node is ready, gives it back the availability that it had, and
-        waits until what may run there only runs again.
-    type: str
-    choices: [drained, restored]
-    required: true
-  timeout:
-    description:
-      - Seconds to wait for each of these. Without it as long as the services' own settings need,
-        and 300 for the node itself.
-    type: int
-  force:
-    description: Drain although there is no room or a service is not whole. Never without quorum.
-    type: bool
-    default: false
-  demoted:
-    description:
-      - This node is to be no manager afterwards. So the others must be a quorum without it, and not
-        while it still counts.
-    type: bool
-    default: false
-  resting:
-    description:
-      - IDs or host names of nodes that are drained or paused for good. Any other node without work
-        is a place that is missed, so the only node beside it is not drained.
-      - The action plugin adds the nodes whose C(node_availability) says so in the inventory.
-    type: list
-    elements: str
-    default: []
-  lock_owner:
-    description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
-    type: dict
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -73,10 +23,9 @@ import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ..module_utils.engine import progress
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine, EngineError
 from ..module_utils.engine.host import summarise_node
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import same_node, update
@@ -85,13 +34,31 @@ from ..module_utils.model.node_names import node_name
 from ..module_utils.model.nodes import MAINTENANCE
 from ..module_utils.nodes import drain
 from ..module_utils.release.services import roll, wait
-from ..module_utils.rollout import time_limits
 from ..module_utils.rollout.snapshot import Snapshot
+from ..module_utils.rollout.time_limits import restart_seconds
 from ..module_utils.stackfile.schedule import is_run
 
 
 class DrainError(Exception):
     """The node cannot be drained or reactivated; the message is for the user."""
+
+
+ERRORS = (DrainError, EngineError, LockLostError)
+calls = Calls()
+
+
+@dataclasses.dataclass(frozen=True)
+class Outcome:
+    changed: bool
+    was: str  # the availability before the maintenance
+    availability: str
+    seconds: float
+
+
+@dataclasses.dataclass(frozen=True)
+class Drained(Outcome):
+    moves: list[str]
+    lines: list[str]
 
 
 def availability(node: Mapping[str, Any]) -> str:
@@ -121,37 +88,51 @@ def set_availability(engine: Engine, node_id: str, value: str, was: str | None) 
     update(engine, f"/nodes/{node_id}", wanted)
 
 
-def seconds(module: AnsibleModule, services: Sequence[Any], snapshot: Snapshot) -> int:
-    """Return the timeout for replacing these services' tasks, which grows with their number."""
-    given = module.params["timeout"]
-    return (
-        time_limits.restart_seconds(services, len(snapshot.nodes)) if given is None else int(given)
-    )
-
-
 def overlays(engine: Engine) -> list[dict[str, Any]]:
     """Return the overlay networks, with the services that this manager knows in them."""
     listed = engine.get("/networks", filters={"driver": ["overlay"]})
-    found = (engine.find(f"/networks/{one['Id']}", verbose="true") for one in listed)
-    return [one for one in found if one]
+    found = (engine.find(f"/networks/{network['Id']}", verbose="true") for network in listed)
+    return [network for network in found if network]
 
 
-def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict[str, Any]:
-    """Move the node's tasks to other nodes, and drain it."""
-    force, name = module.params["force"], progress.shown_name(node_name(node))
+@calls.add(supports_check_mode=True, errors=ERRORS)
+def drain_node(
+    engine: Engine,
+    check_mode: bool,
+    lock_owner: Mapping[str, object] | None,
+    *,
+    node: str,
+    force: bool = False,
+    demoted: bool = False,
+    resting: Sequence[str] = (),
+) -> Drained:
+    """Move the tasks of the node with this ID or name to other nodes, and drain it.
+
+    Docker's own drain stops tasks before it starts others, and waits for nothing (moby#34139).
+    `force` never overrides the quorum. A node that is `demoted` afterwards does not count for it.
+    The action gives `resting`: the nodes that the inventory drains or pauses.
+    """
+    began = time.monotonic()
+    target = find(engine, node)
+    name = progress.shown_name(node_name(target))
     snapshot = Snapshot.read(engine)
     nodes = [_for_messages(entry) for entry in snapshot.nodes]
-    refuse = quorum.refuse_demotion if module.params["demoted"] else quorum.refuse_away
-    if refusal := refuse(nodes, _for_messages(node)):
+    refuse = quorum.refuse_demotion if demoted else quorum.refuse_away
+    if refusal := refuse(nodes, _for_messages(target)):
         raise DrainError(refusal)
-    label = (node["Spec"].get("Labels") or {}).get(MAINTENANCE)
-    was = label or availability(node)
-    moves = drain.plan_moves(snapshot, node, drain.forgotten(snapshot.tasks, overlays(engine)))
+    label = (target["Spec"].get("Labels") or {}).get(MAINTENANCE)
+    was = label or availability(target)
+    moves = drain.plan_moves(snapshot, target, drain.forgotten(snapshot.tasks, overlays(engine)))
     moved = [move.service for move in moves if move.how in ("roll", "drain")]
     here = {move.service_id for move in moves}
-    problems = [one for s in snapshot.services if s["ID"] in here for one in drain.unread(s)]
-    problems += drain.without_place(moves, snapshot, node, module.params["resting"])
-    room = drain.without_room(snapshot.services, snapshot.nodes, node)
+    problems = [
+        problem
+        for service in snapshot.services
+        if service["ID"] in here
+        for problem in drain.unread(service)
+    ]
+    problems += drain.without_place(moves, snapshot, target, resting)
+    room = drain.without_room(snapshot.services, snapshot.nodes, target)
     problems += room
     stuck = _services(problems)
     problems += drain.without_data(moves, snapshot)
@@ -168,25 +149,32 @@ def drained(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict
             "-e force=true."
         )
     told = [str(move) for move in moves]
-    result = {"moves": told, "lines": told or [f"{name}: no task to move"], "was": was}
-    rest = drain.left_on(node["ID"], snapshot.tasks)
-    if availability(node) == "drain" and not rest and not moved:
-        return {**result, "changed": False, "availability": "drain"}
-    if module.check_mode:
-        return {**result, "changed": True, "availability": "drain"}
-    keep = Renewal(engine, module.params["lock_owner"]).keep
+    lines = told or [f"{name}: no task to move"]
+    rest = drain.left_on(target["ID"], snapshot.tasks)
+    if availability(target) == "drain" and not rest and not moved:
+        return Drained(False, was, "drain", _since(began), told, lines)
+    if check_mode:
+        return Drained(True, was, "drain", _since(began), told, lines)
+    keep = Renewal(engine, lock_owner).keep
     progress.event(f"{name}: draining")
     try:
-        needed = {one["ID"]: seconds(module, [one], snapshot) for one in snapshot.services}
-        move_all(engine, node["ID"], moves, was, needed, keep, _services(problems), stuck)
-        recheck_quorum(engine, node["ID"], refuse)
-    except (DrainError, EngineError, LockLostError) as problem:
-        set_availability(engine, node["ID"], was, None)
+        needed = {
+            service["ID"]: restart_seconds([service], len(snapshot.nodes))
+            for service in snapshot.services
+        }
+        move_all(engine, target["ID"], moves, was, needed, keep, _services(problems), stuck)
+        recheck_quorum(engine, target["ID"], refuse)
+    except ERRORS as problem:
+        set_availability(engine, target["ID"], was, None)
         raise DrainError(
             f"{name} was not drained, and its availability is {was} again: {problem}"
         ) from problem
     progress.event(f"{name}: drained")
-    return {**result, "changed": True, "availability": "drain"}
+    return Drained(True, was, "drain", _since(began), told, lines)
+
+
+def _since(began: float) -> float:
+    return round(time.monotonic() - began, 1)
 
 
 def _for_messages(node: Mapping[str, Any]) -> dict[str, Any]:
@@ -260,29 +248,35 @@ def still_here(
     return "; ".join(drain.not_whole(names, snapshot))
 
 
-def restored(module: AnsibleModule, engine: Engine, node: dict[str, Any]) -> dict[str, Any]:
-    """Restore the node's earlier availability, and wait for its services."""
-    name = progress.shown_name(node_name(node))
-    timeout = seconds(module, [], snapshot := Snapshot.read(engine))
-    label = (node["Spec"].get("Labels") or {}).get(MAINTENANCE)
-    was = label or availability(node)
-    keep = Renewal(engine, module.params["lock_owner"]).keep
-    if module.check_mode:
-        return {"changed": label is not None, "was": was, "availability": was}
-    complaint = wait(lambda: not_ready(engine, node["ID"]), time.monotonic() + timeout, keep)
+@calls.add(supports_check_mode=True, errors=ERRORS)
+def reactivate_node(
+    engine: Engine, check_mode: bool, lock_owner: Mapping[str, object] | None, *, node: str
+) -> Outcome:
+    """Restore the node's earlier availability once it is ready, and wait for its services."""
+    began = time.monotonic()
+    target = find(engine, node)
+    name = progress.shown_name(node_name(target))
+    snapshot = Snapshot.read(engine)
+    timeout = restart_seconds([], len(snapshot.nodes))
+    label = (target["Spec"].get("Labels") or {}).get(MAINTENANCE)
+    was = label or availability(target)
+    keep = Renewal(engine, lock_owner).keep
+    if check_mode:
+        return Outcome(label is not None, was, was, _since(began))
+    complaint = wait(lambda: not_ready(engine, target["ID"]), time.monotonic() + timeout, keep)
     if complaint:
         raise DrainError(
             f"{name} was not reactivated: after {timeout} s {complaint}. Check 'journalctl -u "
-            f"docker' there. It keeps its availability ({availability(node)})."
+            f"docker' there. It keeps its availability ({availability(target)})."
         )
     if label:
-        set_availability(engine, node["ID"], was, None)
+        set_availability(engine, target["ID"], was, None)
         progress.event(f"{name}: ready, and its availability is {was} again")
-    timeout = seconds(module, snapshot.services, snapshot)
-    complaint = wait(lambda: not_back(engine, node["ID"]), time.monotonic() + timeout, keep)
+    timeout = restart_seconds(snapshot.services, len(snapshot.nodes))
+    complaint = wait(lambda: not_back(engine, target["ID"]), time.monotonic() + timeout, keep)
     if complaint:
         raise DrainError(f"{name} was reactivated, but after {timeout} s {complaint}")
-    return {"changed": label is not None, "was": was, "availability": was}
+    return Outcome(label is not None, was, was, _since(began))
 
 
 def not_ready(engine: Engine, node_id: str) -> str:
@@ -319,29 +313,7 @@ def not_back(engine: Engine, node_id: str) -> str:
     return "; ".join(drain.not_whole(everywhere, part) + drain.not_whole(alone, snapshot))
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "node": {"type": "str", "required": True},
-            "state": {"type": "str", "choices": ["drained", "restored"], "required": True},
-            "timeout": {"type": "int"},
-            "force": {"type": "bool", "default": False},
-            "demoted": {"type": "bool", "default": False},
-            "resting": {"type": "list", "elements": "str", "default": []},
-            "lock_owner": {"type": "dict"},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    begin = time.monotonic()
-    work = drained if module.params["state"] == "drained" else restored
-    try:
-        engine = Engine(module.params["docker_host"])
-        result = work(module, engine, find(engine, module.params["node"]))
-    except (DrainError, EngineError, LockLostError) as problem:
-        module.fail_json(msg=str(problem))
-    module.exit_json(**result, seconds=round(time.monotonic() - begin, 1))
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()

@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,66 +6,55 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _private_site
 short_description: "[PRIVATE] Print a private site's link, or check the site before it opens"
-description:
-  - The action decides and prints. The module only reads, and its result has the link's key.
+description: The action decides and prints. The module only reads. Its result has the link's key.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  stack:
-    description: The stack.
-    type: str
-    required: true
-  step:
-    description:
-      - V(link) prints the link, and V(offer) does so in a terminal and offers to open the site.
-      - V(check) fails unless the site may open. V(unmark) takes its mark out of the project.
-    type: str
-    choices: [link, offer, check, unmark]
-    required: true
-  is_clean:
-    description: Whether the release has left nothing to correct, so that V(offer) asks.
-    type: bool
-    default: false
-  ca:
-    description: The certificates to trust besides the manager's own.
-    type: str
-    default: ""
-  accepts_debug_page:
-    description: Whether the stack may publish a debug page.
-    type: bool
-    default: false
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
-from ansible.module_utils.basic import AnsibleModule
+from dataclasses import dataclass, field
 
 from ..module_utils.edge import private_links, site_check
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine
 from ..module_utils.stackfile.gate import Privacy
 
+calls = Calls()
 
-def main() -> None:
-    spec = {
-        "stack": {"type": "str", "required": True},
-        "step": {"type": "str", "choices": ["link", "offer", "check", "unmark"], "required": True},
-        "ca": {"type": "str", "default": ""},
-        **{name: {"type": "bool", "default": False} for name in ("is_clean", "accepts_debug_page")},
-    }
-    module = AnsibleModule({**spec, **ENGINE_OPTIONS}, supports_check_mode=True)
-    params, findings = module.params, []
-    try:
-        engine = Engine(params["docker_host"])
-        privacy, links = private_links.read(engine, params["stack"])
-        if params["step"] == "check" and privacy is Privacy.PRIVATE:
-            accepts = params["accepts_debug_page"]
-            findings = site_check.check(engine, params["stack"], params["ca"], accepts)
-    except EngineError as error:
-        module.fail_json(msg=str(error))
-    problems = [finding.to_json() for finding in findings]
-    module.exit_json(changed=False, privacy=privacy.value, links=links, problems=problems)
 
+@dataclass(frozen=True)
+class Site:
+    privacy: Privacy
+    links: list[str]
+    problems: list[dict[str, str]] = field(default_factory=list)  # findings
+
+
+@calls.add(supports_check_mode=True)
+def link(engine: Engine, *, stack: str) -> Site:
+    """The action prints the link."""
+    return Site(*private_links.read(engine, stack))
+
+
+@calls.add(supports_check_mode=True)
+def offer(engine: Engine, *, stack: str, is_clean: bool = False) -> Site:  # noqa: ARG001
+    """The action prints the link, and offers to open the site if its release `is_clean`."""
+    return link(engine, stack=stack)
+
+
+@calls.add(supports_check_mode=True)
+def check(engine: Engine, *, stack: str, ca: str = "", accepts_debug_page: bool = False) -> Site:
+    """The action fails unless the site may open. `ca` is trusted besides the manager's own."""
+    privacy, links = private_links.read(engine, stack)
+    if privacy is not Privacy.PRIVATE:
+        return Site(privacy, links)
+    findings = site_check.check(engine, stack, ca, accepts_debug_page)
+    return Site(privacy, links, [finding.to_json() for finding in findings])
+
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,41 +6,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _swarm_info
 short_description: "[PRIVATE] The whole Swarm as one manager sees it"
-description:
-  - Nodes, services, tasks, overlay networks and recorded releases, in one call.
-  - Returns no environment, no labels of containers and nothing of secrets.
-  - A manager that cannot answer, such as one without quorum, is no failure. The answer says why.
+description: The result has no environment, no labels of containers and nothing of secrets.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  drift:
-    description: Whether to compare the services with their releases, for C(drift).
-    type: bool
-    default: false
-  neighbours:
-    description: Whether to check the networks that stacks share, for C(neighbours).
-    type: bool
-    default: false
-  routes:
-    description:
-      - Requests each route through the edge, for C(routes).
-      - On a manager without a proxy of the edge, a route with a login or an allow list needs a
-        temporary container.
-    type: dict
-    suboptions:
-      ca:
-        description: Certificates to trust besides those of the host, as PEM text.
-        type: str
-        default: ''
-      observe:
-        description: Whether to look for debug pages and host filters, and to browse private sites.
-        type: bool
-        default: false
-  topology:
-    description: Whether to return C(topology).
-    type: bool
-    default: false
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -49,24 +18,40 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 import contextlib
 import time
 from collections.abc import Iterable, Mapping
-from dataclasses import asdict
+from dataclasses import asdict, dataclass
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.diagnostics import disks, drift, status, topology
+from ..module_utils.diagnostics import disks, status
+from ..module_utils.diagnostics import drift as service_drift
+from ..module_utils.diagnostics import topology as swarm_topology
 from ..module_utils.edge import route_status, served_certificates, site_check
 from ..module_utils.engine import host, lock
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine, EngineError
 from ..module_utils.engine.frames import demultiplex
 from ..module_utils.jobs import endpoint_state
 from ..module_utils.jobs import report as scheduled_jobs
 from ..module_utils.jobs import runs as job_runs
 from ..module_utils.jobs import state as job_state
-from ..module_utils.lint import neighbours
+from ..module_utils.lint import neighbours as shared_networks
 from ..module_utils.model import subnets
 from ..module_utils.model.codec import encode
 from ..module_utils.stackfile.schedule import is_run
+
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class RouteOptions:
+    """How each route is requested through the edge.
+
+    On a manager without a proxy, a login or an allow list needs a temporary container.
+    """
+
+    ca: str = ""  # PEM certificates to trust besides the host's
+    observe: bool = False  # look for debug pages and host filters, and browse private sites
 
 
 def read_acme_errors(engine: Engine, services: Iterable[Mapping[str, Any]]) -> dict[str, str]:
@@ -116,13 +101,13 @@ def read_swarm(
         "releases": status.summarise_releases(configs),
     }
     if with_neighbours:
-        findings = neighbours.check_running(services, networks)
+        findings = shared_networks.check_running(services, networks)
         pool = subnets.Pool.of(info.get("Cluster") or {})
         used = subnets.uses(networks, with_runs, tasks, nodes)
         findings += subnets.check_running(pool, networks, used)
         found["neighbours"] = [finding.to_json() for finding in findings]
     if with_topology:
-        found["topology"] = topology.extract(nodes, services, tasks)
+        found["topology"] = swarm_topology.extract(nodes, services, tasks)
     certificates = served_certificates.look(found)
     valid = not any(
         one["error"] or served_certificates.is_late(one, time.time()) for one in certificates
@@ -138,67 +123,68 @@ def read_drift(module: AnsibleModule) -> dict[str, Any]:
     """Return the result `drift`, or warn if the comparison fails."""
     engine = Engine(module.params["docker_host"], within=60)
     try:
-        found = drift.look(engine, module.get_bin_path("docker"))
+        found = service_drift.look(engine, module.get_bin_path("docker"))
     except EngineError as error:
         module.warn(f"The services were not compared with their releases: {error}")
         return {}
-    return {"drift": [one.as_data() for one in found]}
+    return {"drift": [service.as_data() for service in found]}
 
 
-def read_routes(module: AnsibleModule, services: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
+def read_routes(
+    module: AnsibleModule, options: RouteOptions, services: Iterable[Mapping[str, Any]]
+) -> dict[str, Any]:
     """Return the result `routes`, or warn if the manager stops responding."""
     try:
         engine = Engine(module.params["docker_host"], timeout=12)
         wanted = {service["full_name"] for service in services if service["desired"]}
-        given = module.params["routes"]
-        request = site_check.observe_all if given["observe"] else route_status.request_all
-        found = request(engine, given["ca"], wanted)
+        request = site_check.observe_all if options.observe else route_status.request_all
+        found = request(engine, options.ca, wanted)
     except EngineError as error:
         module.warn(f"The routes were not requested: {error}")
         return {}
     return {"routes": list(map(encode, found))}
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "drift": {"type": "bool", "default": False},
-            "neighbours": {"type": "bool", "default": False},
-            "routes": {
-                "type": "dict",
-                "options": {
-                    "ca": {"type": "str", "default": ""},
-                    "observe": {"type": "bool", "default": False},
-                },
-            },
-            "topology": {"type": "bool", "default": False},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    empty = {
-        "node_id": "",
-        "certificate_seconds": 0,
-        "nodes": [],
-        "services": [],
-        "tasks": [],
-        "networks": [],
-        "locks": [],
-        "jobs": [],
-        "certificates": [],
-    }
+@calls.add(supports_check_mode=True)
+def read(
+    module: AnsibleModule,
+    *,
+    drift: bool = False,
+    neighbours: bool = False,
+    routes: RouteOptions | None = None,
+    topology: bool = False,
+) -> Mapping[str, object]:
+    """Return the swarm's state. Each argument adds the key of its name.
+
+    A manager that cannot respond, such as one without quorum, is no failure: `error` has the cause.
+    """
     try:
         # The timeout is short, because another manager may respond.
         engine = Engine(module.params["docker_host"], within=12)
-        found = read_swarm(engine, module.params["neighbours"], module.params["topology"])
-        if module.params["drift"]:
+        found = read_swarm(engine, neighbours, topology)
+        if drift:
             found |= read_drift(module)
-        if module.params["routes"] is not None:
-            found |= read_routes(module, found["services"])
-        module.exit_json(changed=False, answers=True, error=None, **found)
+        if routes is not None:
+            found |= read_routes(module, routes, found["services"])
     except EngineError as error:
-        module.exit_json(changed=False, answers=False, error=str(error), releases={}, **empty)
+        return {
+            "answers": False,
+            "error": str(error),
+            "releases": {},
+            "node_id": "",
+            "certificate_seconds": 0,
+            "nodes": [],
+            "services": [],
+            "tasks": [],
+            "networks": [],
+            "locks": [],
+            "jobs": [],
+            "certificates": [],
+        }
+    return {"answers": True, "error": None, **found}
 
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

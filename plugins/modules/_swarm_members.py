@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,54 +6,36 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _swarm_members
 short_description: "[PRIVATE] Promote, demote and remove nodes without losing the quorum"
-description:
-  - Runs on a manager. First promotes, then demotes, then removes; waits after each step until it
-    has taken effect, and looks at the quorum before each demotion.
-  - Nodes that are not listed any more are passed over, so an interrupted run can be repeated.
-  - Does not move tasks, see C(_node_drain).
+description: Runs on a manager. It moves no tasks, see C(_node_drain).
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  promote:
-    description: IDs of nodes that are to be managers.
-    type: list
-    elements: str
-    default: []
-  demote:
-    description: IDs of nodes that are to be workers. Never the node that this runs on.
-    type: list
-    elements: str
-    default: []
-  remove:
-    description:
-      - IDs of nodes that are to be removed. A manager among them that has a vote is demoted first.
-      - Waits until the swarm lists a node as down, as it is some seconds after it has left.
-    type: list
-    elements: str
-    default: []
-  timeout:
-    description: Seconds to wait for the effect of each step.
-    type: int
-    default: 120
-  lock_owner:
-    description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
-    type: dict
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import time
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine, EngineError
 from ..module_utils.engine.host import summarise_node
 from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.engine.signatures import CallError
 from ..module_utils.engine.specs import update
 from ..module_utils.model import quorum
 from ..module_utils.release.services import wait
+
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class Steps:
+    changed: bool
+    done: list[str]
 
 
 class MemberError(Exception):
@@ -77,7 +58,7 @@ class Members:
         engine: Engine,
         timeout: float,
         check_mode: bool,
-        lock_owner: dict[str, Any] | None = None,
+        lock_owner: Mapping[str, object] | None = None,
     ) -> None:
         self.renewal = Renewal(engine, lock_owner)
         self.engine, self.timeout, self.check_mode = engine, timeout, check_mode
@@ -159,38 +140,38 @@ class Members:
                 raise
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "promote": {"type": "list", "elements": "str", "default": []},
-            "demote": {"type": "list", "elements": "str", "default": []},
-            "remove": {"type": "list", "elements": "str", "default": []},
-            "timeout": {"type": "int", "default": 120},
-            "lock_owner": {"type": "dict"},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
+@calls.add(supports_check_mode=True)
+def change(
+    engine: Engine,
+    check_mode: bool,
+    lock_owner: Mapping[str, object] | None,
+    *,
+    promote: Sequence[str] = (),
+    demote: Sequence[str] = (),
+    remove: Sequence[str] = (),
+    timeout: int = 120,
+) -> Steps:
+    """Change the nodes with these IDs, and wait up to `timeout` seconds for each change.
+
+    Nodes that are no longer listed are skipped, so an interrupted run can be repeated.
+    """
     done: list[str] = []
     try:
-        members = Members(
-            Engine(module.params["docker_host"]),
-            module.params["timeout"],
-            module.check_mode,
-            module.params["lock_owner"],
-        )
+        members = Members(engine, timeout, check_mode, lock_owner)
         done = members.done
-        for node_id in module.params["promote"]:
+        for node_id in promote:
             members.promote(node_id)
-        for node_id in module.params["demote"]:
+        for node_id in demote:
             members.demote(node_id)
-        for node_id in module.params["remove"]:
+        for node_id in remove:
             members.remove(node_id)
     except (MemberError, EngineError, LockLostError) as problem:
         text = f" Done before: {'; '.join(done[:-1])}." if len(done) > 1 else ""
-        module.fail_json(msg=f"{problem}{text}", done=done)
-    module.exit_json(changed=bool(done), done=done)
+        raise CallError(f"{problem}{text}", done=done) from problem
+    return Steps(bool(done), done)
 
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

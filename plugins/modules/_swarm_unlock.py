@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,47 +6,67 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _swarm_unlock
 short_description: "[PRIVATE] Give a locked manager its key"
-description:
-  - With autolock a manager whose engine restarts waits for the swarm's unlock key.
-  - The key goes over the engine's socket. It never stands in a result or a command.
-  - An engine that got its key may become active without the swarm's network (seen on 26.1.5, after
-    a quarter to a half of all starts). C(gossip) says so, and O(restarts) heals it.
+description: The key goes over the engine's socket. No result or command has it.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  keys:
-    description:
-      - Keys as C(docker swarm unlock-key) shows them. The first that the manager accepts is taken.
-    type: list
-    elements: str
-    required: true
-  timeout:
-    description:
-      - How many seconds to wait until the manager takes part in the swarm again. Where a quorum has
-        to come back first, the managers may need most of them to choose a leader.
-    type: int
-    default: 120
-  restarts:
-    description:
-      - How many times an active engine without the swarm's network is started and unlocked again.
-      - Each time takes a manager away, so give it to one manager after the other.
-    type: int
-    default: 0
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import socket
 import time
+from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine, EngineError
+from ..module_utils.engine.signatures import CallError, Secret
 from ..module_utils.engine.waiting import attempts
 from ..module_utils.hosts import unit
 from ..module_utils.model.ports import GOSSIP_PORT
+
+# Where a quorum has to come back first, the managers may need most of this to choose a leader.
+REJOIN_SECONDS = 120
+
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class EngineState:
+    changed: bool
+    state: str
+
+
+@dataclass(frozen=True)
+class ActiveState(EngineState):
+    gossip: bool  # whether the engine has opened the swarm's network
+
+
+@calls.add(supports_check_mode=True, failure="the manager could not be unlocked: {error}")
+def unlock(
+    engine: Engine, check_mode: bool, *, keys: Secret[Sequence[str]], restarts: int = 0
+) -> EngineState | ActiveState:
+    """Unlock the manager with the first key that it accepts.
+
+    On Docker 26.1.5, a quarter to a half of all unlocked engines become active without the swarm's
+    network. Such an engine is restarted up to `restarts` times, so give that to one manager at a
+    time.
+    """
+    state = state_of(engine)
+    changed = state == "locked"
+    if check_mode or not (changed or restarts):
+        return EngineState(changed, state)
+    if changed:
+        state = try_keys(engine, keys)
+    # An engine that was already active has had time to open its port.
+    while state == "active" and not (is_open := gossips(engine, 15 if changed else 0)) and restarts:
+        state, changed, restarts = restart(engine, keys), True, restarts - 1
+    if state != "active":
+        return EngineState(changed, state)
+    return ActiveState(changed, state, is_open)
 
 
 def state_of(engine: Engine) -> str:
@@ -65,10 +84,10 @@ def gossips(engine: Engine, seconds: float) -> bool:
     return False
 
 
-def unlock(module: AnsibleModule, engine: Engine) -> str:
+def try_keys(engine: Engine, keys: Sequence[str]) -> str:
     """Try the keys on a locked engine until one fits, and return the engine's new state."""
-    end = time.monotonic() + module.params["timeout"]
-    for key in module.params["keys"]:
+    end = time.monotonic() + REJOIN_SECONDS
+    for key in keys:
         try:
             engine.post("/swarm/unlock", {"UnlockKey": key.strip()})
         except EngineError as error:
@@ -81,8 +100,8 @@ def unlock(module: AnsibleModule, engine: Engine) -> str:
                 raise
         break
     else:
-        module.fail_json(
-            msg="the manager accepts none of this controller's unlock keys. They belong to "
+        raise CallError(
+            "the manager accepts none of this controller's unlock keys. They belong to "
             "another swarm, or another controller has changed the key. Copy swarm_unlock_key "
             "from that controller's credentials, or swarm_unlock_key.earlier if this manager "
             "was off meanwhile. An archive's .credentials file has the key of its time too. "
@@ -95,51 +114,17 @@ def unlock(module: AnsibleModule, engine: Engine) -> str:
     return state
 
 
-def restart(module: AnsibleModule, engine: Engine) -> str:
+def restart(engine: Engine, keys: Sequence[str]) -> str:
     """Restart and unlock the engine, and return its new state."""
     try:
         unit.systemctl("restart", unit.SERVICE)
     except unit.UnitError as error:
-        module.fail_json(msg=f"the engine could not be started again: {error}")
+        raise CallError(f"the engine could not be started again: {error}") from error
     state = state_of(engine)
-    return unlock(module, engine) if state == "locked" else state
+    return try_keys(engine, keys) if state == "locked" else state
 
 
-def run(module: AnsibleModule, engine: Engine) -> None:
-    state, restarts = state_of(engine), module.params["restarts"]
-    changed = state == "locked"
-    if module.check_mode or not (changed or restarts):
-        module.exit_json(changed=changed, state=state)
-    if changed:
-        state = unlock(module, engine)
-    # An engine that was already active has had time to open its port.
-    while state == "active" and not (is_open := gossips(engine, 15 if changed else 0)) and restarts:
-        state, changed, restarts = restart(module, engine), True, restarts - 1
-    if state != "active":
-        module.exit_json(changed=changed, state=state)
-    module.exit_json(changed=changed, state=state, gossip=is_open)
-
-
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "keys": {
-                "type": "list",
-                "elements": "str",
-                "required": True,
-                "no_log": True,
-            },
-            "timeout": {"type": "int", "default": 120},
-            "restarts": {"type": "int", "default": 0},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    try:
-        run(module, Engine(module.params["docker_host"]))
-    except EngineError as error:
-        module.fail_json(msg=f"the manager could not be unlocked: {error}")
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()
