@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -13,39 +12,8 @@ description:
   - A problem of the node is a warning, because a task fills a missing volume from its image.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  stack:
-    description: The stack's name.
-    type: str
-    required: true
-  exchanges:
-    description: Each is an encoded C(AssetExchange).
-    type: list
-    elements: dict
-    required: true
-  is_return:
-    description: Whether the release is a recorded one, which an unfit folder does not stop.
-    type: bool
-    default: false
-  logins:
-    description: The logins for pulls.
-    type: list
-    elements: dict
-    default: []
-    suboptions:
-      address:
-        description: The registry.
-        type: str
-        required: true
-      username:
-        description: The user there.
-        type: str
-        required: true
-      password:
-        description: That user's password. It is not stored on the node.
-        type: str
-        required: true
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -56,21 +24,32 @@ import platform
 import shutil
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import image_files, private_files
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.engine.pulls import LOGINS_OPTION, pull_image
-from ..module_utils.model.api import Api
+from ..module_utils.engine.calls import Calls, Changed
+from ..module_utils.engine.client import Engine, EngineError
+from ..module_utils.engine.pulls import pull_image
+from ..module_utils.engine.signatures import CallError, Secret
 from ..module_utils.model.asset_exchange import AssetExchange
-from ..module_utils.model.codec import decode
 from ..module_utils.stackfile import mounts
 
 STACK = "com.docker.stack.namespace"
 COPY_SECONDS = 300
+
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class Login:
+    """A registry's login for pulls. It is not stored on the node."""
+
+    address: str
+    username: str
+    password: Secret[str]
 
 
 class UnfitError(Exception):
@@ -129,18 +108,18 @@ def _files(root: Path) -> Iterator[str]:
 
 def share(new: Assets, old: Sequence[Assets]) -> None:
     """Leave `new` with its own files and those of `old`, and add its own to these."""
-    for name in set(_files(new.root)).difference(new.own, *(one.own for one in old)):
+    for name in set(_files(new.root)).difference(new.own, *(earlier.own for earlier in old)):
         (new.root / name).unlink()
-    for one in reversed(old):
-        new.take(one)
-        one.take(new)
+    for earlier in reversed(old):
+        new.take(earlier)
+        earlier.take(new)
 
 
 class Node:
     """This node's volumes for one service. Its methods raise EngineError and OSError."""
 
     def __init__(
-        self, engine: Engine, stack: str, exchange: AssetExchange, logins: Sequence[Api]
+        self, engine: Engine, stack: str, exchange: AssetExchange, logins: Sequence[Login]
     ) -> None:
         self._engine, self._exchange, self._logins = engine, exchange, logins
         self._service = f"{stack}_{exchange.service}"
@@ -165,7 +144,7 @@ class Node:
         """Raise UnfitError if a task has written to the folder, which is about to be read-only."""
         tasks = {"label": [f"com.docker.swarm.service.name={self._service}"]}
         for task in self._engine.get("/containers/json", filters=tasks)[:1]:
-            if not any(one["Destination"] == self._exchange.folder for one in task["Mounts"]):
+            if not any(mount["Destination"] == self._exchange.folder for mount in task["Mounts"]):
                 for change in self._engine.find(f"/containers/{task['Id']}/changes") or ():
                     if change["Path"].startswith(f"{self._exchange.folder}/"):
                         raise UnfitError("its tasks write there")
@@ -175,7 +154,7 @@ class Node:
         engine, path = self._engine, f"/volumes/{volume}"
         if not ((found := engine.find(path)) and any(Path(found["Mountpoint"]).iterdir())):
             if not engine.find(f"/images/{image}/json"):
-                pull_image(engine, image, self._logins)
+                pull_image(engine, image, [asdict(login) for login in self._logins])
             found = engine.post("/volumes/create", {"Name": volume, "Labels": self._labels})
             mount = {"Type": "volume", "Source": volume, "Target": self._exchange.folder}
             try:
@@ -187,33 +166,34 @@ class Node:
         return Assets.at(Path(found["Mountpoint"]))
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "stack": {"type": "str", "required": True},
-            "exchanges": {"type": "list", "elements": "dict", "required": True},
-            "is_return": {"type": "bool", "default": False},
-            "logins": LOGINS_OPTION,
-            **ENGINE_OPTIONS,
-        },
-    )
-    params = module.params
-    for exchange in (decode(AssetExchange, one) for one in params["exchanges"]):
+@calls.add()
+def exchange_assets(
+    module: AnsibleModule,
+    *,
+    stack: str,
+    exchanges: Sequence[AssetExchange],
+    is_return: bool = False,
+    logins: Sequence[Login] = (),
+) -> Changed:
+    """`is_return` marks a recorded release, which an unfit folder does not stop."""
+    for exchange in exchanges:
         service = exchange.service
         try:
-            engine = Engine(params["docker_host"], COPY_SECONDS)
-            Node(engine, params["stack"], exchange, params["logins"]).run()
+            engine = Engine(module.params["docker_host"], COPY_SECONDS)
+            Node(engine, stack, exchange, logins).run()
         except (UnfitError, EngineError, OSError) as problem:
-            if isinstance(problem, UnfitError) and not params["is_return"]:
-                module.fail_json(
-                    msg=f"`assets` in definition.yml names {exchange.folder} for {service}, but "
+            if isinstance(problem, UnfitError) and not is_return:
+                raise CallError(
+                    f"`assets` in definition.yml names {exchange.folder} for {service}, but "
                     f"{problem}. Name a folder that the build fills, or take the entry out."
-                )
+                ) from problem
             module.warn(
                 f"open pages may lose the assets of {service} on {platform.node()}: {problem}"
             )
-    module.exit_json(changed=True)
+    return Changed(True)
 
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()
