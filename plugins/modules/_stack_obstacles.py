@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -6,78 +5,83 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _stack_obstacles
-short_description: "[PRIVATE] Remove what Swarm cannot update in place"
-description:
-  - Takes C(obstacles) of C(_stack_release). Returns when the containers of the
-    removed services have ended, so that no volume gets two writers.
+short_description: "[PRIVATE] Remove what is in the way of a release"
+description: Runs on a manager.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  stack:
-    description: Name of the stack.
-    type: str
-    required: true
-  obstacles:
-    description: The C(services), C(ports) and C(networks) that must go.
-    type: dict
-    required: true
-  lock_owner:
-    description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
-    type: dict
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import time
 from collections.abc import Callable
+from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-    short_name,
-    stack_filter,
-)
+from ..module_utils.engine.calls import Calls, Report
+from ..module_utils.engine.client import Engine, EngineError, short_name, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
+from ..module_utils.model.api import Api
 from ..module_utils.model.task_presence import still_there
 from ..module_utils.nodes import drain
+from ..module_utils.release import leftover_job
 from ..module_utils.release.services import ServiceError, wait
 from ..module_utils.rollout.ports import ports_of
 
 # Seconds that Swarm gets for each part, beyond the stop_grace_period.
 SPARE_SECONDS = 120
+ERRORS = (ServiceError, EngineError, LockLostError)
+
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class Removals:
+    """The part of `Obstacles.work` that must go."""
+
+    services: list[str]
+    ports: dict[str, list[str]]
+    networks: list[str]
 
 
 def without(ports: list[str], spec: dict[str, Any]) -> dict[str, Any]:
     """Return a service's Spec without these published ports (`80/tcp`)."""
     endpoint = spec.get("EndpointSpec") or {}
     before = endpoint.get("Ports") or []
-    kept = [one for one in before if f"{one.get('PublishedPort')}/{one['Protocol']}" not in ports]
+    kept = [
+        port for port in before if f"{port.get('PublishedPort')}/{port['Protocol']}" not in ports
+    ]
     return spec if kept == before else {**spec, "EndpointSpec": {**endpoint, "Ports": kept}}
 
 
-def clear(module: AnsibleModule, engine: Engine) -> list[str]:
-    """Remove the obstacles, and return a line for each. Raises ServiceError on a timeout."""
-    stack, work = module.params["stack"], module.params["obstacles"]
+@calls.add(supports_check_mode=True, errors=ERRORS, failure="the stack {stack}: {error}")
+def clear(
+    engine: Engine, check_mode: bool, lock_owner: Api | None, *, stack: str, obstacles: Removals
+) -> Report:
+    """Remove what Swarm cannot update in place.
+
+    The call returns when the removed services' containers have ended, so that no volume gets two
+    writers.
+    """
     mine = stack_filter(stack)
     there = {short_name(stack, drain.name_of(s)): s for s in engine.get("/services", filters=mine)}
-    services = [there[name] for name in work["services"] if name in there]
-    ports = {name: ports for name, ports in work["ports"].items() if name in there}
-    networks = [n for n in engine.get("/networks", filters=mine) if n["Name"] in work["networks"]]
-    lines = [f"removed the service {drain.name_of(one)}" for one in services]
+    services = [there[name] for name in obstacles.services if name in there]
+    ports = {name: ports for name, ports in obstacles.ports.items() if name in there}
+    networks = [n for n in engine.get("/networks", filters=mine) if n["Name"] in obstacles.networks]
+    lines = [f"removed the service {drain.name_of(service)}" for service in services]
     lines += [f"closed port {', '.join(ports[name])} of {stack}_{name}" for name in ports]
-    lines += [f"removed the network {one['Name']}" for one in networks]
-    if module.check_mode:
-        return lines
-    keep = Renewal(engine, module.params["lock_owner"]).keep
-    containers = (one["Spec"]["TaskTemplate"].get("ContainerSpec") or {} for one in services)
-    grace = max((one.get("StopGracePeriod", 0) / 1e9 for one in containers), default=0)
+    lines += [f"removed the network {network['Name']}" for network in networks]
+    if check_mode:
+        return Report(bool(lines), lines)
+    keep = Renewal(engine, lock_owner).keep
+    containers = (
+        service["Spec"]["TaskTemplate"].get("ContainerSpec") or {} for service in services
+    )
+    grace = max((spec.get("StopGracePeriod", 0) / 1e9 for spec in containers), default=0)
 
     def until(complaint: Callable[[], str]) -> None:
         if last := wait(complaint, time.monotonic() + grace + SPARE_SECONDS, keep):
@@ -98,7 +102,7 @@ def clear(module: AnsibleModule, engine: Engine) -> list[str]:
 
     def ended() -> str:
         # No API filter finds the tasks of a removed service.
-        ids = [one["ID"] for one in services]
+        ids = [service["ID"] for service in services]
         left = still_there(engine.get("/tasks"), engine.get("/nodes"), ids)
         return "tasks of the removed services still run" if left else ""
 
@@ -110,25 +114,23 @@ def clear(module: AnsibleModule, engine: Engine) -> list[str]:
         until(ended)
     for item in networks:
         until(partial(removed, f"/networks/{item['Id']}", item["Name"]))
-    return lines
+    return Report(bool(lines), lines)
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "stack": {"type": "str", "required": True},
-            "obstacles": {"type": "dict", "required": True},
-            "lock_owner": {"type": "dict"},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    try:
-        lines = clear(module, Engine(module.params["docker_host"]))
-    except (ServiceError, EngineError, LockLostError) as problem:
-        module.fail_json(msg=f"the stack {module.params['stack']}: {problem}")
-    module.exit_json(changed=bool(lines), lines=lines)
+@calls.add(supports_check_mode=True, errors=ERRORS)
+def remove_job(
+    engine: Engine, check_mode: bool, lock_owner: Api | None, *, stack: str, service: str
+) -> Report:
+    """Remove an earlier run's job, by its short name, once it has ended.
 
+    A job such as a migration must not be stopped halfway, nor run beside its successor.
+    """
+    keep = Renewal(engine, lock_owner).keep
+    lines = leftover_job.remove(engine, stack, service, keep, dry=check_mode)
+    return Report(bool(lines), lines)
+
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()
