@@ -18,6 +18,6 @@ class ActionModule(Speaking):
     ) -> dict[str, Any]:
         result, args = super().run(tmp, task_vars), self._task.args
         is_removed = "removed" in result and not self._task.check_mode
-        if is_removed and args.get("scope", "swarm") == "swarm":
-            RunLocks(controller_pid()).released(lock.config_name(args["stack"]))
+        if is_removed and args["call"] == "remove_stack":
+            RunLocks(controller_pid()).released(lock.config_name(args["arguments"]["stack"]))
         return result

@@ -5,6 +5,7 @@
 from typing import Any
 
 from ..module_utils.engine import envelope
+from ..module_utils.engine.calls import with_arguments
 from ..plugin_utils.output.printing import UNSHOWN, Speaking
 
 
@@ -14,7 +15,8 @@ class ActionModule(Speaking):
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
-        key = self._task.args["envelope_key"] = envelope.new_key()
+        key = envelope.new_key()
+        self._task.args.update(with_arguments(self._task.args, envelope_key=key))
         result = super().run(tmp, task_vars)
         if sealed := result.pop("sealed", None):
             result |= envelope.unseal(sealed, key)

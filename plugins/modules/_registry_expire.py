@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -6,65 +5,81 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _registry_expire
-short_description: "[PRIVATE] Remove built images that have long been unused from the registry"
+short_description: "[PRIVATE] Remove unused images from a node and from its registry"
 description:
-  - Marks the images that this collection built and that nothing names. Once a mark is twice
-    O(keep_days) old, it takes the cluster's lock, removes images and restarts the registry.
-  - While there is another lock or a push, it leaves that to a later call. A failure only warns.
+  - C(address) is the registry's host and port, as images name it. An unused image stays there for
+    at least C(keep_days). Without C(remove), the registry's images are only marked.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  address:
-    description: The registry's host and port, as images name it.
-    type: str
-    required: true
-  torn_down:
-    description: The images of a stack that was just removed. They wait for no release.
-    type: list
-    elements: str
-    default: []
-  keep_days:
-    description: Days for which an unused image stays at least.
-    type: int
-    default: 7
-  remove:
-    description: With V(false), only mark.
-    type: bool
-    default: true
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
+from collections.abc import Sequence
+
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine
-from ..module_utils.model.codec import decode
+from ..module_utils.engine import background
+from ..module_utils.engine.calls import Calls, Changed, Report
+from ..module_utils.engine.client import Engine
+from ..module_utils.registry import clean_up
 from ..module_utils.registry.expiry import ERRORS, Expiry
 from ..module_utils.registry.garbage import LocalRegistry
 from ..module_utils.registry.retention import KEEP_DAYS
 
+calls = Calls()
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "address": {"type": "str", "required": True},
-            "torn_down": {"type": "list", "elements": "str", "default": []},
-            "keep_days": {"type": "int", "default": KEEP_DAYS},
-            "remove": {"type": "bool", "default": True},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    expiry, dry, lines = decode(Expiry, module.params), module.check_mode, []
+
+@calls.add(supports_check_mode=True)
+def expire(
+    module: AnsibleModule,
+    *,
+    address: str,
+    torn_down: Sequence[str] = (),
+    keep_days: int = KEEP_DAYS,
+    remove: bool = True,
+) -> Report:
+    """Mark the built images that nothing names, and remove images when that is due.
+
+    It is due once a mark is twice `keep_days` old, takes the cluster's lock, and restarts the
+    registry. `torn_down` are the images of a stack that was just removed, which wait for no
+    release.
+    """
+    expiry, dry = Expiry(address, keep_days, remove, list(torn_down)), module.check_mode
+    lines: list[str] = []
     try:
         registry = LocalRegistry.find(Engine(module.params["docker_host"], timeout=60))
         if registry and expiry.mark(registry, dry):
             lines = ["registry: would remove unused images"] if dry else expiry.remove_due(registry)
     except ERRORS as problem:
         module.warn(f"The registry was not pruned: {problem}")
-    module.exit_json(changed=bool(lines), lines=lines)
+    return Report(bool(lines), lines)
 
+
+@calls.add(supports_check_mode=True)
+def start_clean_up(
+    module: AnsibleModule,
+    *,
+    images: Sequence[str] = (),
+    address: str = "",
+    keep_days: int = KEEP_DAYS,
+    remove: bool = True,
+) -> Changed:
+    """Start a process that removes the node's old `images` (`name@digest`), and do not wait.
+
+    An image that stays goes after a later release. With an `address`, the process also lets the
+    registry's unused images expire.
+    """
+    if not module.check_mode:
+        for failure in background.take_failures():
+            module.warn(failure)
+        clean_up.start(module.params["docker_host"], images, Expiry(address, keep_days, remove))
+    return Changed(bool(images))
+
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

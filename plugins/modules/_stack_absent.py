@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -15,64 +14,8 @@ description:
   - The stack's maintenance page is removed too.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  stack:
-    description: Name of the stack.
-    type: str
-    required: true
-  scope:
-    description:
-      - V(swarm) is all of the above, on one manager.
-      - V(volumes) are the stack's local volumes on this very node, with all that is in them.
-        What other volumes are there is said.
-    type: str
-    choices: [swarm, volumes]
-    default: swarm
-  alone:
-    description:
-      - With O(scope=swarm), refuse when the swarm has services of others. Those of a stack called
-        C(registry) do not count. For a swarm that is to end.
-    type: bool
-    default: false
-  gone:
-    description:
-      - With O(scope=volumes), whether a manager has removed the stack. Refused without that.
-    type: bool
-    default: true
-  keep:
-    description:
-      - With O(scope=volumes), only say which there are.
-      - With O(scope=swarm), keep the node labels that tell where they are.
-    type: bool
-    default: false
-  keep_secrets:
-    description: With O(scope=swarm), leave the stack's secrets in the swarm.
-    type: bool
-    default: false
-  built:
-    description: With O(scope=swarm), the built images that the nodes have, for C(unused).
-    type: list
-    elements: str
-    default: []
-  folder:
-    description:
-      - With O(scope=volumes), the folder of the stack's rendered files on this node. It is removed
-        after the volumes, also with O(keep).
-    type: path
-  contexts:
-    description: With O(scope=volumes), the folder of its build contexts. It is removed likewise.
-    type: path
-  images:
-    description:
-      - With O(scope=volumes), images to remove last, if this collection manages them.
-    type: list
-    elements: str
-    default: []
-  timeout:
-    description: Seconds to wait for the containers' end, and for the networks to be free.
-    type: int
-    default: 120
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -80,16 +23,20 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 import os
 import platform
 import shutil
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine, EngineError, stack_filter
 from ..module_utils.engine.host import STACK_LABEL, named_volumes, summarise_services
 from ..module_utils.engine.lock import LABEL as LOCK_LABEL
 from ..module_utils.engine.lock import config_name
+from ..module_utils.engine.signatures import CallError
 from ..module_utils.engine.specs import update
 from ..module_utils.engine.waiting import wait_until
 from ..module_utils.images.removal import remove_managed
@@ -102,13 +49,37 @@ from ..module_utils.release import move_record
 from ..module_utils.stackfile import mounts
 from ..module_utils.volumes import saved_copies
 
+TIMEOUT = 120  # seconds for the containers to end, and for each object to be free
 PAUSE = 0.25  # seconds between two attempts
 # The engine responds with these HTTP statuses while an object is in use.
 BUSY = (400, 403, 409)
+FAILURE = "the stack {stack} cannot be removed: {error}"
+
+calls = Calls()
 
 
-class AbsentError(Exception):
+class AbsentError(CallError):
     """The reason why nothing may be removed, worded for the user."""
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(reason, findings=[reason])
+
+
+@dataclass(frozen=True)
+class RemovedStack:
+    changed: bool
+    removed: list[str]
+    tag: str | None  # of the last good release
+    volume_nodes: list[str] | None  # None if the stack had no services
+    retired: list[str]  # images for the registry to remove
+    unused: list[str]  # images for the nodes to remove
+
+
+@dataclass(frozen=True)
+class CleanedNode:
+    changed: bool
+    removed: list[str]
+    left: list[str]  # the node's other volumes
 
 
 def is_maintenance_page(stack: str, service: Api) -> bool:
@@ -163,9 +134,22 @@ def delete(engine: Engine, path: str) -> bool:
     return True
 
 
-def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Remove the stack's services, and then its networks, secrets and configs."""
-    stack, timeout = module.params["stack"], module.params["timeout"]
+@calls.add(supports_check_mode=True, failure=FAILURE)
+def remove_stack(
+    engine: Engine,
+    check_mode: bool,
+    *,
+    stack: str,
+    alone: bool = False,
+    keep: bool = False,
+    keep_secrets: bool = False,
+    built: Sequence[str] = (),
+) -> RemovedStack:
+    """On a manager, remove the stack's services, and then its networks, secrets and configs.
+
+    `alone` is for a swarm that is to end. With `keep`, the volumes stay, and so do their pins.
+    `built` are the built images that the nodes have.
+    """
     services, pages, others = [], [], []
     for service in engine.get("/services"):
         if stack in map(labels_of(service).get, (STACK_LABEL, RUN_STACK)):
@@ -174,12 +158,12 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
             pages.append(service)
         else:
             others.append(service)
-    if module.params["alone"]:
+    if alone:
         reject_other_stacks(stack, others)
     mine = stack_filter(stack)
     rest = {
         "network": engine.get("/networks", filters=mine),
-        "secret": [] if module.params.get("keep_secrets") else engine.get("/secrets", filters=mine),
+        "secret": [] if keep_secrets else engine.get("/secrets", filters=mine),
         "config": engine.get("/configs", filters=mine),
     }
     reject_shared_networks(stack, rest["network"], others)
@@ -191,33 +175,32 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     tag = good["tag_from"]["value"] if good.get("tag_from") else good.get("tag")
     # The lock is removed too, but that is no change: this run has just created it.
     removed = [name for name in removed if name != f"config {config_name(stack)}"]
-    result = {"changed": bool(removed), "removed": removed, "tag": tag}
-    result["volume_nodes"] = volume_nodes(engine, services) if services else None
-    built = module.params.get("built") or []
-    result["retired"], result["unused"] = unused_images(engine, stack, records, others, built)
-    if module.check_mode:
+    nodes = volume_nodes(engine, services) if services else None
+    retired, unused = unused_images(engine, stack, records, others, list(built))
+    result = RemovedStack(bool(removed), removed, tag, nodes, retired, unused)
+    if check_mode:
         return result
-    record_moves(engine, stack, services, module.params["keep"])
+    record_moves(engine, stack, services, keep)
     for service in pages + services:
         delete(engine, f"/services/{service['ID']}")
     ids = {service["ID"] for service in services}
-    if ids and not wait_until(lambda: not count_containers(engine, ids), timeout, PAUSE):
+    if ids and not wait_until(lambda: not count_containers(engine, ids), TIMEOUT, PAUSE):
         left = count_containers(engine, ids)
-        module.fail_json(
-            msg=f"{left} tasks of the stack {stack} still run after {timeout} s: nothing else was "
+        raise CallError(
+            f"{left} tasks of the stack {stack} still run after {TIMEOUT} s: nothing else was "
             "removed. See 'docker ps' on their nodes, then run this again."
         )
     for kind, objects in rest.items():
         for item in objects:
             path = f"/{kind}s/{item.get('Id') or item['ID']}"
-            if not wait_until(partial(delete, engine, path), timeout, PAUSE):
+            if not wait_until(partial(delete, engine, path), TIMEOUT, PAUSE):
                 name = item.get("Name") or item["Spec"]["Name"]
-                module.fail_json(
-                    msg=f"the {kind} {name} is still in use after {timeout} s. Find what uses it, "
+                raise CallError(
+                    f"the {kind} {name} is still in use after {TIMEOUT} s. Find what uses it, "
                     "such as another stack or a container that was started by hand, then run "
                     "this again."
                 )
-    if not module.params["keep"]:
+    if not keep:
         unpin(engine, services)
     return result
 
@@ -225,7 +208,7 @@ def remove_stack(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
 def record_moves(engine: Engine, stack: str, services: list[Api], keeps_volumes: bool) -> None:
     """Record the moved databases while their outdated volumes stay."""
     configs = engine.get("/configs")
-    own = [one for one in services if STACK_LABEL in labels_of(one)]
+    own = [service for service in services if STACK_LABEL in labels_of(service)]
     moved = move_record.current(stack, configs, own) if keeps_volumes else {}
     move_record.store(engine, stack, configs, moved)
 
@@ -240,7 +223,9 @@ def unused_images(
     """Return the results `retired` and `unused`."""
     if not records and not built:
         return [], []
-    configs = [one for one in engine.get("/configs") if labels_of(one).get(STACK_LABEL) != stack]
+    configs = [
+        config for config in engine.get("/configs") if labels_of(config).get(STACK_LABEL) != stack
+    ]
     named = named_images(stored.read_records(configs), other_services, [])
     retired = stored.retired(records[0] if records else None, records, named)
     # A release in progress has built images that nothing names yet.
@@ -283,14 +268,9 @@ def unpin(engine: Engine, removed: list[dict[str, Any]]) -> None:
             update(engine, f"/nodes/{node['ID']}", without)
 
 
-def remove_volumes(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
+def remove_volumes(engine: Engine, stack: str, keep: bool, dry: bool) -> CleanedNode:
     """Remove the stack's volumes from this node, and list the volumes that are left."""
-    stack, keep, node = module.params["stack"], module.params["keep"], platform.node()
-    if not module.params["gone"]:
-        raise AbsentError(
-            f"No manager has removed the stack {stack}, so nothing else is removed: neither "
-            "volumes nor the swarm."
-        )
+    node = platform.node()
     volumes = engine.get("/volumes").get("Volumes") or []
     every = {volume["Name"]: volume.get("Labels") or {} for volume in volumes}
     names = [
@@ -304,75 +284,68 @@ def remove_volumes(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     kept = [name for name in named_volumes(every) if keep or name not in names]
     left = [f"{name} on {node}" for name in kept]
     if keep:
-        return {"changed": False, "removed": [], "left": left}
-    if not module.check_mode:
+        return CleanedNode(False, [], left)
+    if not dry:
         for name in names:
             # A container that has just ended may hold it for a moment.
             path = f"/volumes/{name}"
-            if not wait_until(partial(delete, engine, path), module.params["timeout"], PAUSE):
-                module.fail_json(
-                    msg=f"the volume {name} on {node} is in use. First remove the stack and any "
+            if not wait_until(partial(delete, engine, path), TIMEOUT, PAUSE):
+                raise CallError(
+                    f"the volume {name} on {node} is in use. First remove the stack and any "
                     "other container that uses it, then run this again."
                 )
-    return {
-        "changed": bool(names),
-        "removed": [f"volume {name} on {node}" for name in names],
-        "left": left,
-    }
+    return CleanedNode(bool(names), [f"volume {name} on {node}" for name in names], left)
 
 
-def remove_folder(module: AnsibleModule, path: str) -> bool:
+def remove_folder(path: Path, dry: bool) -> bool:
     """Remove a folder, or only the link in its place, and return whether there was one."""
     if not os.path.lexists(path):
         return False
-    if not module.check_mode:
+    if not dry:
         try:
             if os.path.isdir(path) and not os.path.islink(path):
                 shutil.rmtree(path)
             else:
                 os.unlink(path)
         except OSError as error:
-            module.fail_json(msg=f"the stack's files in {path} cannot be removed: {error}")
+            raise CallError(f"the stack's files in {path} cannot be removed: {error}") from error
     return True
 
 
-def clean_node(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Remove the stack's volumes, rendered files and images. A failure keeps the later ones."""
-    params, result = module.params, remove_volumes(module, engine)
-    for folder in filter(None, (params["folder"], params.get("contexts"))):
-        result["changed"] |= remove_folder(module, folder)
-    if params["images"]:
-        gone, _errors = remove_managed(params["docker_host"], params["images"], module.check_mode)
-        result["changed"] |= bool(gone)
-    return result
+@calls.add(supports_check_mode=True, failure=FAILURE)
+def clean_node(
+    engine: Engine,
+    module: AnsibleModule,
+    *,
+    stack: str,
+    gone: bool,
+    folder: Path,
+    contexts: Path,
+    keep: bool = False,
+    images: Sequence[str] = (),
+) -> CleanedNode:
+    """Remove the stack's volumes, rendered files, build contexts and images from this node.
+
+    A failure keeps the later ones. `gone` says that a manager has removed the stack. With `keep`,
+    the volumes are only listed. Of the `images`, only those that this collection manages go.
+    """
+    if not gone:
+        raise AbsentError(
+            f"No manager has removed the stack {stack}, so nothing else is removed: neither "
+            "volumes nor the swarm."
+        )
+    dry = module.check_mode
+    result = remove_volumes(engine, stack, keep, dry)
+    changed = result.changed
+    for path in (folder, contexts):
+        changed |= remove_folder(path, dry)
+    if images:
+        removed_images, _errors = remove_managed(module.params["docker_host"], images, dry)
+        changed |= bool(removed_images)
+    return replace(result, changed=changed)
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "stack": {"type": "str", "required": True},
-            "scope": {"type": "str", "choices": ["swarm", "volumes"], "default": "swarm"},
-            "alone": {"type": "bool", "default": False},
-            "gone": {"type": "bool", "default": True},
-            "keep": {"type": "bool", "default": False},
-            "keep_secrets": {"type": "bool", "default": False},
-            "built": {"type": "list", "elements": "str", "default": []},
-            "folder": {"type": "path"},
-            "contexts": {"type": "path"},
-            "images": {"type": "list", "elements": "str", "default": []},
-            "timeout": {"type": "int", "default": 120},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    work = remove_stack if module.params["scope"] == "swarm" else clean_node
-    try:
-        module.exit_json(**work(module, Engine(module.params["docker_host"])))
-    except AbsentError as refusal:
-        module.fail_json(msg=str(refusal), findings=[str(refusal)])
-    except EngineError as error:
-        module.fail_json(msg=f"the stack {module.params['stack']} cannot be removed: {error}")
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()

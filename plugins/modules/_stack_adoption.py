@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -16,77 +15,24 @@ description:
     not printed.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  stack:
-    description: Name of the stack, as C(docker stack ls) has it.
-    type: str
-    required: true
-  document:
-    description: The stack file, C(document) of C(_plain_stack).
-    type: dict
-    required: true
-  images:
-    description: References by the names of the services, without digests.
-    type: dict
-    default: {}
-  built:
-    description: Services whose images are built. What runs of them is taken whatever it is called.
-    type: list
-    elements: str
-    default: []
-  settings:
-    description: Has C(replicas) under the names of the services.
-    type: dict
-    default: {}
-  secret_names:
-    description: Names that C(_stack_secrets) would give, by short name.
-    type: dict
-    default: {}
-  config_names:
-    description: The same for configs.
-    type: dict
-    default: {}
-  configs:
-    description: Texts of configs by short name.
-    type: dict
-    default: {}
-  tag:
-    description: The tag of the release.
-    type: str
-    required: true
-  tag_from:
-    description: As for C(_stack_release).
-    type: dict
-    default: {}
-  who:
-    description: Who takes the stack over.
-    type: str
-    default: ''
-  force:
-    description:
-      - Take the stack over although its file says something else.
-      - The next release changes the services that differ.
-    type: bool
-    default: false
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import base64
 import time
-from typing import Any
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import rehearsal, stack_client
-from ..module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-    short_name,
-    stack_filter,
-)
+from ..module_utils.engine.calls import Calls, Report
+from ..module_utils.engine.client import Engine, EngineError, short_name, stack_filter
+from ..module_utils.engine.signatures import EMPTY, CallError
+from ..module_utils.model.api import Api
 from ..module_utils.model.text import as_lines, headline
 from ..module_utils.records import history
 from ..module_utils.records.store import look_at_releases, store
@@ -95,37 +41,73 @@ from ..module_utils.release import adoption
 from ..module_utils.stackfile import compose, objects
 from ..module_utils.stackfile.compose_values import ComposeError
 
+calls = Calls()
 
-def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    """Compare the stack file with the running services, and record them as a release."""
-    params = module.params
-    stack, docker = params["stack"], module.get_bin_path("docker", required=True)
+
+@dataclass(frozen=True)
+class Known(Report):
+    number: int  # of the recorded release
+
+
+@dataclass(frozen=True)
+class Adopted(Known):
+    differences: dict[str, list[str]]  # by service
+
+
+@calls.add(
+    supports_check_mode=True,
+    errors=(EngineError, ComposeError),
+    failure="the stack {stack}: {error}",
+)
+def adopt(
+    engine: Engine,
+    module: AnsibleModule,
+    *,
+    stack: str,
+    document: Api,
+    tag: str,
+    images: Api = EMPTY,
+    built: Sequence[str] = (),
+    settings: Api = EMPTY,
+    secret_names: Mapping[str, str] = EMPTY,
+    config_names: Mapping[str, str] = EMPTY,
+    configs: Api = EMPTY,
+    tag_from: Api = EMPTY,
+    who: str = "",
+    force: bool = False,
+) -> Known | Adopted:
+    """Compare the stack file with the running services, and record them as a release.
+
+    adoption.Meant describes the file's arguments. `force` adopts a stack that differs from its
+    file, and the next release changes the services that differ.
+    """
+    docker = module.get_bin_path("docker", required=True)
     records, _ids, state = look_at_releases(engine, stack)
     if current := current_record(records):
         text = f"The cluster knows the stack {stack} already: release {current['number']} "
         text += f"({current['tag']}). There is nothing to adopt."
-        return {"changed": False, "number": current["number"], "lines": [text]}
+        return Known(False, [text], current["number"])
     services = engine.get("/services", filters=stack_filter(stack))
-    running = {short_name(stack, one["Spec"]["Name"]): one["Spec"] for one in services}
+    running = {short_name(stack, service["Spec"]["Name"]): service["Spec"] for service in services}
     if not running:
-        refuse(module, adoption.nothing_runs(stack, engine.get("/services")))
+        raise _rejection(adoption.nothing_runs(stack, engine.get("/services")))
     meant = adoption.Meant(
-        document=params["document"],
-        images=params["images"],
-        built=params["built"],
-        settings=params["settings"],
-        names={"secrets": params["secret_names"], "configs": params["config_names"]},
-        texts=params["configs"],
+        document=document,
+        images=images,
+        built=built,
+        settings=settings,
+        names={"secrets": secret_names, "configs": config_names},
+        texts=configs,
     )
-    texts = {one["Spec"]["Name"]: content_of(one) for one in engine.get("/configs")}
+    texts = {config["Spec"]["Name"]: content_of(config) for config in engine.get("/configs")}
     taken = adoption.take(meant, running, texts)
     text = compose.dump(compose.escaped(adoption.as_it_runs(meant, taken)))
-    document, _warnings = stack_client.normalised(docker, text)
+    normalised, _warnings = stack_client.normalised(docker, text)
     # The next release creates the secrets and configs that no service uses yet.
-    there = {*texts, *(one["Spec"]["Name"] for one in engine.get("/secrets"))}
+    there = {*texts, *(secret["Spec"]["Name"] for secret in engine.get("/secrets"))}
     coming = {section: set(names.values()) - there for section, names in meant.names.items()}
     wanted = rehearsal.rehearsed(docker, engine, stack, text, coming)
-    networks = {one["Id"]: one["Name"] for one in engine.get("/networks")}
+    networks = {network["Id"]: network["Name"] for network in engine.get("/networks")}
     found = adoption.compare(
         meant,
         taken,
@@ -133,19 +115,19 @@ def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
         running,
         networks,
     )
-    if found and not params["force"]:
-        refuse(module, adoption.refusal(stack, found))
+    if found and not force:
+        raise _rejection(adoption.refusal(stack, found))
     last = records[0] if records else None
     record = history.make_record(
         last["number"] + 1 if last else 1,
         stack,
         state,
-        document,
+        normalised,
         None,
-        tag=params["tag"],
-        tag_from=params["tag_from"],
+        tag=tag,
+        tag_from=tag_from,
         verdict="converged",
-        who=params["who"],
+        who=who,
         secrets=sorted(taken.names["secrets"].values()),
         scale=taken.scale,
         adopted=adoption.adopted(meant, taken),
@@ -156,49 +138,20 @@ def adopt(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
     record["config_hashes"] = {name: hashes[name] for name in hashes if name not in found}
     if not module.check_mode:
         store(engine, history.placed(record, records))
-    return {
-        "changed": True,
-        "number": record["number"],
-        "differences": found,
-        "lines": adoption.report(record, taken, found),
-    }
+    return Adopted(True, adoption.report(record, taken, found), record["number"], found)
 
 
-def content_of(config: dict[str, Any]) -> objects.Content:
+def content_of(config: Api) -> objects.Content:
     """Return the content of a config, in the form that the reader of stack files gives it."""
     driver = (config["Spec"].get("Templating") or {}).get("Name") or ""
     return objects.content_of(base64.b64decode(config["Spec"].get("Data") or ""), driver)
 
 
-def refuse(module: AnsibleModule, lines: list[str]) -> None:
-    """Fail the module with these lines."""
-    module.fail_json(msg=headline(lines), findings=as_lines(lines))
+def _rejection(lines: list[str]) -> CallError:
+    return CallError(headline(lines), findings=as_lines(lines))
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "stack": {"type": "str", "required": True},
-            "document": {"type": "dict", "required": True},
-            "images": {"type": "dict", "default": {}},
-            "built": {"type": "list", "elements": "str", "default": []},
-            "settings": {"type": "dict", "default": {}},
-            "secret_names": {"type": "dict", "default": {}, "no_log": False},
-            "config_names": {"type": "dict", "default": {}},
-            "configs": {"type": "dict", "default": {}},
-            "tag": {"type": "str", "required": True},
-            "tag_from": {"type": "dict", "default": {}},
-            "who": {"type": "str", "default": ""},
-            "force": {"type": "bool", "default": False},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    try:
-        module.exit_json(**adopt(module, Engine(module.params["docker_host"])))
-    except (EngineError, ComposeError) as error:
-        module.fail_json(msg=f"the stack {module.params['stack']}: {error}")
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()
