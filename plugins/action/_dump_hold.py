@@ -22,12 +22,13 @@ class ActionModule(left_out.Skipping):
         super().run(tmp, task_vars)
         variables = task_vars or {}
         node = printing.machine(self, variables)
-        call = partial(self._execute_module, task_vars=variables)
         with progress.following(self, variables, f"{node}: "):
+            # `following` has replaced this method, to print the events that the result brings.
+            call = partial(self._execute_module, task_vars=variables)
             result = self.unless_unreachable(call, {**variables, "inventory_hostname": node})
         if not result.get("failed"):
             return result
-        if not self._task.args.get("services"):
+        if not self._task.args["arguments"].get("services"):
             self._display.warning(f"{node}: its next dump may wait 15 minutes: {result.get('msg')}")
             return {"changed": False}
         # The rescue of a task with a loop does not get the message.

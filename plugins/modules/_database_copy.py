@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,86 +6,95 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _database_copy
 short_description: "[PRIVATE] Copy a PostgreSQL service's database into the stack postgres"
-description:
-  - Returns the facts of the service's C(database), or nothing if this node has no task of it.
-  - Without O(target), C(member) has the version and the extensions of this node's member.
-  - A copy returns its C(fingerprint), and under C(copy) its entry of result.json.
-  - In check mode, it only validates the source and the target.
+description: Runs on a node, and returns nothing if that has no task of the service.
 extends_documentation_fragment:
   - monsterstack.swarm.private
-options:
-  service:
-    description: The full name of the old service.
-    type: str
-    required: true
-  target:
-    description: The database to replace. Without it, the module only inspects the service.
-    type: str
-  lock_owner:
-    description: Filled in by the action plugin, and not used. The controller renews the locks.
-    type: dict
+  - monsterstack.swarm.calls
+  - monsterstack.swarm.engine
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import time
-from dataclasses import asdict
-
-from ansible.module_utils.basic import AnsibleModule
+from dataclasses import dataclass
 
 from ..module_utils.engine import progress
+from ..module_utils.engine.calls import Calls
 from ..module_utils.engine.commands import run
 from ..module_utils.postgres import database_copy
-from ..module_utils.postgres.database_copy import CopyError, Server, Target
+from ..module_utils.postgres.database_copy import CopyError, Database, Server, Target
 from ..module_utils.stackfile.postgres_proxy import MEMBER
 
+FAILURE = "service {service}: {error}"
 
-def member_facts(member: Server | None) -> dict[str, object]:
-    """Return nothing for a member that is down, which a release of its stack may repair."""
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class Source:
+    database: Database
+
+
+@dataclass(frozen=True)
+class SourceAndMember(Source):
+    """Also describes this node's member of the stack postgres."""
+
+    member: Target
+    has_repository: bool
+
+
+@dataclass(frozen=True)
+class ResultEntry:
+    """An entry of result.json."""
+
+    database: str
+    rows: int
+    seconds: float
+
+
+@dataclass(frozen=True)
+class Copied:
+    changed: bool
+    fingerprint: str
+    copy: ResultEntry
+    lines: list[str]
+
+
+@calls.add(supports_check_mode=True, errors=(CopyError,), failure=FAILURE)
+def inspect(*, service: str) -> Source | SourceAndMember | None:
+    """A member that is down is left out, because a release of its stack may repair it."""
+    if not (source := Server.of(service)):
+        return None
+    database = database_copy.inspect(source)
+    if not (member := Server.of(MEMBER)):
+        return Source(database)
+    repository = run([*member.enter, "printenv", "REPOSITORY"])[1].strip()
     try:
-        if not member:
-            return {}
-        repository = run([*member.enter, "printenv", "REPOSITORY"])[1].strip()
-        return {"member": asdict(Target.of(member)), "has_repository": bool(repository)}
+        return SourceAndMember(database, Target.of(member), bool(repository))
     except CopyError:
-        return {}
+        return Source(database)
 
 
-def work(service: str, target: str | None, dry: bool) -> dict[str, object]:
+@calls.add(supports_check_mode=True, errors=(CopyError,), failure=FAILURE)
+def copy(check_mode: bool, *, service: str, target: str) -> Source | Copied | None:
+    """Replace the database `target`. A dry run only validates both sides."""
     began = time.monotonic()
     if not (source := Server.of(service)):
-        if target and not dry:
-            raise CopyError("its task has ended. Run this again when it is healthy.")
-        return {}
+        if check_mode:
+            return None
+        raise CopyError("its task has ended. Run this again when it is healthy.")
     database = database_copy.inspect(source)
-    member = Server.of(MEMBER)
-    if not target:
-        return {"database": asdict(database), **member_facts(member)}
-    if not member:
+    if not (member := Server.of(MEMBER)):
         raise CopyError(database_copy.NO_MEMBER)
     database_copy.check_target(database, member)
-    if dry:
-        return {"database": asdict(database)}
-    copy = database_copy.copy(source, database, member, target, progress.event)
-    entry = {"database": target, "rows": copy.rows, "seconds": round(time.monotonic() - began, 1)}
-    return {"changed": True, "fingerprint": copy.fingerprint, "copy": entry, "lines": copy.lines}
+    if check_mode:
+        return Source(database)
+    made = database_copy.copy(source, database, member, target, progress.event)
+    entry = ResultEntry(target, made.rows, round(time.monotonic() - began, 1))
+    return Copied(True, made.fingerprint, entry, made.lines)
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "service": {"type": "str", "required": True},
-            "target": {"type": "str"},
-            "lock_owner": {"type": "dict"},
-        },
-        supports_check_mode=True,
-    )
-    service = module.params["service"]
-    try:
-        module.exit_json(**work(service, module.params["target"], module.check_mode))
-    except CopyError as problem:
-        module.fail_json(msg=f"service {service}: {problem}")
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()

@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,67 +6,30 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _database_upgrade
 short_description: "[PRIVATE] Plan a PostgreSQL service's major upgrade, and switch its image"
-description:
-  - V(located) runs on a manager, and finds the service's node and the stack's other services.
-  - V(planned) runs on that node. It pulls the new image, also in check mode, and checks the disk.
-  - V(marked) writes the way back into a label of the service, on a manager.
-  - V(switched) starts the stopped service with the new image, and waits for its task, on a manager.
-  - V(responding) waits for the server in that task, on its node.
-  - V(unmarked) removes the way back, and V(found) reads it, on a manager.
-  - V(settled) gives the stopped service the image for its data, and removes the way back.
+description: C(plan) and C(await_server) run on the node of the service, the others on a manager.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  state:
-    description: The step.
-    type: str
-    choices: [located, planned, marked, switched, responding, unmarked, found, settled]
-    required: true
-  stack:
-    description: The stack.
-    type: str
-    required: true
-  service:
-    description: The service's short name.
-    type: str
-    required: true
-  document:
-    description: The stack file, for V(located).
-    type: dict
-  is_plain:
-    description: The stack file is no template, so its dollar signs are not doubled.
-    type: bool
-    default: false
-  earlier:
-    description: The result of the step before.
-    type: dict
-  logins:
-    description: The C(username) and C(password) of each registry's C(address).
-    type: list
-    elements: dict
-    default: []
-    suboptions:
-      address: {description: The registry., type: str, required: true}
-      username: {description: The user., type: str, required: true}
-      password: {description: The password., type: str, required: true}
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import time
-from dataclasses import asdict, replace
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ..module_utils.backup import restores
 from ..module_utils.backup.node_program import BackupError
 from ..module_utils.engine import progress
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
-from ..module_utils.engine.pulls import LOGINS_OPTION, pull_image
+from ..module_utils.engine.calls import Calls, Changed
+from ..module_utils.engine.client import Engine, EngineError
+from ..module_utils.engine.pulls import Login, pull_image
+from ..module_utils.engine.signatures import CallError
 from ..module_utils.engine.specs import update
 from ..module_utils.model import stopped
 from ..module_utils.model.api import Api
@@ -77,37 +39,121 @@ from ..module_utils.stackfile.compose_values import ComposeError
 from ..module_utils.volumes import data_folders, database_start, database_upgrade, folders
 from ..module_utils.volumes.database_upgrade import Launch, UpgradeError, WayBack
 
-STATES = ("located", "planned", "marked", "switched", "responding", "unmarked", "found", "settled")
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class Located:
+    """The service's node and the stack's other services. `paths` has `kept_paths` by volume."""
+
+    node: str
+    hostname: str
+    old: Launch
+    new: Launch
+    paths: Mapping[str, Mapping[str, list[str]]]
+    clients: list[str]
+    is_interrupted: bool
+
+
+@dataclass(frozen=True)
+class Plan:
+    """`volumes` has the entry for _volume_restore, unless the copy is made already."""
+
+    launch: Launch
+    node: str
+    inner: str
+    volumes: list[Api]
+    lines: list[str]
+
+
+@dataclass(frozen=True)
+class NotStarted:
+    changed: bool
+    container: str = ""
+
+
+@dataclass(frozen=True)
+class Started:
+    changed: bool
+    container: str
+    launch: Launch
+    inner: str
+
+
+@dataclass(frozen=True)
+class NoWay:
+    volumes: Sequence[Api] = ()
+
+
+@dataclass(frozen=True)
+class Way:
+    volumes: Sequence[Api]
+    hostname: str
+
+
+@dataclass(frozen=True)
+class Returned:
+    has_old_data: bool
+
+
+@contextmanager
+def failures_of(service: str) -> Iterator[None]:
+    """Turn an error into a finding, which is printed without the host's name."""
+    try:
+        yield
+    except (UpgradeError, BackupError, ComposeError, EngineError, OSError) as error:
+        text = f"service {service}: {error}"
+        raise CallError(text, findings=[text]) from error
 
 
 def hostname(engine: Engine, node: str) -> str:
     return str(engine.get(f"/nodes/{node}")["Description"]["Hostname"])
 
 
-def locate(engine: Engine, params: Api) -> dict[str, Any]:
-    stack, short = params["stack"], params["service"]
-    name, parsed = f"{stack}_{short}", compose.parse(params["document"])
-    services, tasks = engine.get("/services"), engine.get("/tasks")
-    running = next((one for one in services if one["Spec"]["Name"] == name), None)
-    if not (running and short in parsed.services):
-        raise UpgradeError(f"it must be in the stack file, and be deployed in {stack}.")
-    spec, way = running["Spec"], WayBack.of(running["Spec"])
-    if len(nodes := [way.node] if way else restores.nodes_of(running, tasks)) != 1:
-        raise UpgradeError("it must run on exactly one node. If it is stopped, run start.yml.")
-    service = parsed.services[short]
-    own = compose_mounts.of_service(stack, parsed, service)
-    volumes = {mounts.normal(one.target): one.name for one in own if one.kind == "volume"}
-    active, old = restores.active(services, tasks).get(stack, {}), Launch.of_spec(spec)
-    body = params["document"]["services"][short]
-    return {
-        "node": nodes[0],
-        "hostname": hostname(engine, nodes[0]),
-        "old": asdict(old),
-        "new": asdict(Launch.of_file(service, body, volumes, params["is_plain"])),
-        "paths": {one: database_upgrade.kept_paths(spec, one) for one in old.volumes.values()},
-        "clients": sorted(active.keys() - {name}),
-        "is_interrupted": bool(way) or any(active.values()),
-    }
+@calls.add(supports_check_mode=True)
+def locate(
+    engine: Engine, *, stack: str, service: str, document: Api, is_plain: bool = False
+) -> Located:
+    """`document` is the stack file. A plain one is no template, so it doubles no dollar sign."""
+    with failures_of(service):
+        name, parsed = f"{stack}_{service}", compose.parse(document)
+        services, tasks = engine.get("/services"), engine.get("/tasks")
+        running = next((found for found in services if found["Spec"]["Name"] == name), None)
+        if not (running and service in parsed.services):
+            raise UpgradeError(f"it must be in the stack file, and be deployed in {stack}.")
+        spec, way = running["Spec"], WayBack.of(running["Spec"])
+        if len(nodes := [way.node] if way else restores.nodes_of(running, tasks)) != 1:
+            raise UpgradeError("it must run on exactly one node. If it is stopped, run start.yml.")
+        declared = parsed.services[service]
+        own = compose_mounts.of_service(stack, parsed, declared)
+        volumes = {
+            mounts.normal(mount.target): mount.name for mount in own if mount.kind == "volume"
+        }
+        active, old = restores.active(services, tasks).get(stack, {}), Launch.of_spec(spec)
+        return Located(
+            node=nodes[0],
+            hostname=hostname(engine, nodes[0]),
+            old=old,
+            new=Launch.of_file(declared, document["services"][service], volumes, is_plain),
+            paths={
+                volume: database_upgrade.kept_paths(spec, volume) for volume in old.volumes.values()
+            },
+            clients=sorted(active.keys() - {name}),
+            is_interrupted=bool(way) or any(active.values()),
+        )
+
+
+@calls.add(supports_check_mode=True)
+def plan(engine: Engine, *, service: str, earlier: Located, logins: Sequence[Login] = ()) -> Plan:
+    """Pull both images, also in a dry run, and check the versions and the disk."""
+    present, wanted = earlier.old, earlier.new
+    with failures_of(service):
+        progress.event(f"pulling {wanted.image}")
+        entries = [asdict(login) for login in logins]
+        pull_image(engine, wanted.image, entries)
+        if not engine.find(f"/images/{present.image}/json"):
+            pull_image(engine, present.image, entries)
+        return _plan_copy(engine, earlier)
 
 
 def version_in(folder: Path) -> str:
@@ -115,29 +161,26 @@ def version_in(folder: Path) -> str:
     return file.read_text("ascii").strip() if file.is_file() else ""
 
 
-def plan(engine: Engine, located: Api, logins: list[Api]) -> dict[str, Any]:
-    present, wanted = Launch(**located["old"]), Launch(**located["new"])
-    progress.event(f"pulling {wanted.image}")
-    pull_image(engine, wanted.image, logins)
-    if not engine.find(f"/images/{present.image}/json"):
-        pull_image(engine, present.image, logins)
-    image, old_image = (engine.get(f"/images/{one.image}/json") for one in (wanted, present))
+def _plan_copy(engine: Engine, located: Located) -> Plan:
+    present, wanted = located.old, located.new
+    image = engine.get(f"/images/{wanted.image}/json")
+    old_image = engine.get(f"/images/{present.image}/json")
     volumes = list(present.volumes.values())
     new = database_upgrade.place_of(wanted, database_upgrade.variables(image["Config"]), volumes)
     environment = database_upgrade.variables(old_image["Config"])
     served = database_upgrade.folder_in(new.volume, present, environment)
     reference = parse_reference(wanted.image)
-    digests = [one.partition("@")[2] for one in image.get("RepoDigests") or ()]
+    digests = [name.partition("@")[2] for name in image.get("RepoDigests") or ()]
     pinned = str(reference._replace(digest=reference.digest or next(iter(digests), "")))
     launch = replace(wanted, image=pinned, volumes={new.target: new.volume})
-    result = {"launch": asdict(launch), "node": located["node"], "inner": new.inner, "volumes": []}
     with data_folders.opened(engine.get(f"/volumes/{new.volume}")) as root:
         stored = version_in(root / served), version_in(root / new.inner)
         if not (old := database_upgrade.old_version(new, *stored)):
-            return {**result, "lines": [f"{new.volume} has the data of {new.version} already."]}
+            line = f"{new.volume} has the data of {new.version} already."
+            return Plan(launch, located.node, new.inner, [], [line])
         data_folders.need_space(2 * folders.size_of(root), root, "the dump with the new database")
     aside = f"{new.volume}.before.{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
-    paths = located["paths"][new.volume]
+    paths = located.paths[new.volume]
     upgrade = {
         "image": wanted.image,
         "target": new.target,
@@ -150,96 +193,81 @@ def plan(engine: Engine, located: Api, logins: list[Api]) -> dict[str, Any]:
     entry = {"name": new.volume, "source": str(new.version), "aside": aside, "upgrade": upgrade}
     entry["old"] = {"folder": served, "version": stored[0]}
     line = f"{new.volume} is copied from {old} to {new.version}. The old data stays in {aside}."
-    return {**result, "volumes": [entry], "lines": [line]}
+    return Plan(launch, located.node, new.inner, [entry], [line])
 
 
-def switch(engine: Engine, name: str, planned: Api, dry: bool) -> dict[str, Any]:
-    """A service that runs has been switched by an earlier run."""
-    path, launch = f"/services/{name}", Launch(**planned["launch"])
-    service = engine.get(path)
-    is_due = restores.is_paused(service) and stopped.is_stopped(service["Spec"])
-    if dry or not is_due:
-        return {"changed": is_due, "container": ""}
-    earlier = [task["ID"] for task in database_start.tasks_of(engine, name)]
-    nodes = [node["ID"] for node in engine.get("/nodes")]
-    update(
-        engine, path, lambda spec: restores.resumed(database_upgrade.switched(spec, launch), nodes)
-    )
-    progress.event(f"starting {name} in its new version")
-    container = database_start.container_of(engine, name, earlier)
-    return {
-        "changed": True,
-        "container": container,
-        "launch": planned["launch"],
-        "inner": planned["inner"],
-    }
-
-
-def await_server(engine: Engine, switched: Api) -> None:
-    (volume,) = switched["launch"]["volumes"].values()
-    with data_folders.opened(engine.get(f"/volumes/{volume}")) as root:
-        database_start.await_server(engine, switched["container"], root / switched["inner"])
-
-
-def way_back(engine: Engine, name: str) -> dict[str, Any]:
-    if not (way := WayBack.of(engine.get(f"/services/{name}")["Spec"])):
-        return {"volumes": []}
-    return {"volumes": [way.volume], "hostname": hostname(engine, way.node)}
-
-
-def relabel(engine: Engine, name: str, state: str, earlier: Api, dry: bool) -> dict[str, Any]:
+@calls.add(supports_check_mode=True)
+def switch(
+    engine: Engine, check_mode: bool, *, stack: str, service: str, earlier: Plan
+) -> NotStarted | Started:
+    """Start the stopped service with the new image. If it runs, an earlier run has done that."""
+    name, launch = f"{stack}_{service}", earlier.launch
     path = f"/services/{name}"
-    if state == "marked":
-        node, (volume,), new = earlier["node"], earlier["volumes"], Launch(**earlier["launch"])
-        wanted = partial(database_upgrade.marked, node=node, volume=volume, new=new)
-    elif state == "settled":
-        wanted = partial(database_upgrade.settled, has_old_data=earlier["has_old_data"])
-    else:
-        wanted = partial(database_upgrade.unmarked)
-    spec = engine.get(path)["Spec"]
-    if not dry:
-        update(engine, path, wanted)
-    return {"changed": wanted(spec) != spec}
+    with failures_of(service):
+        found = engine.get(path)
+        is_due = restores.is_paused(found) and stopped.is_stopped(found["Spec"])
+        if check_mode or not is_due:
+            return NotStarted(is_due)
+        old_tasks = [task["ID"] for task in database_start.tasks_of(engine, name)]
+        nodes = [node["ID"] for node in engine.get("/nodes")]
+        update(
+            engine,
+            path,
+            lambda spec: restores.resumed(database_upgrade.switched(spec, launch), nodes),
+        )
+        progress.event(f"starting {name} in its new version")
+        container = database_start.container_of(engine, name, old_tasks)
+    return Started(True, container, launch, earlier.inner)
 
 
-def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    params = module.params
-    state, earlier = params["state"], params["earlier"]
-    name = f"{params['stack']}_{params['service']}"
-    if state == "located":
-        return locate(engine, params)
-    if state == "planned":
-        return plan(engine, earlier, params["logins"])
-    if state == "switched":
-        return switch(engine, name, earlier, module.check_mode)
-    if state == "responding":
-        await_server(engine, earlier)
-        return {}
-    if state == "found":
-        return way_back(engine, name)
-    return relabel(engine, name, state, earlier, module.check_mode)
+@calls.add(supports_check_mode=True)
+def await_server(engine: Engine, *, service: str, earlier: Started) -> None:
+    (volume,) = earlier.launch.volumes.values()
+    with failures_of(service), data_folders.opened(engine.get(f"/volumes/{volume}")) as root:
+        database_start.await_server(engine, earlier.container, root / earlier.inner)
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "choices": list(STATES), "required": True},
-            "stack": {"type": "str", "required": True},
-            "service": {"type": "str", "required": True},
-            "document": {"type": "dict"},
-            "is_plain": {"type": "bool", "default": False},
-            "earlier": {"type": "dict"},
-            "logins": LOGINS_OPTION,
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    try:
-        module.exit_json(**{"changed": False, **run(module, Engine(module.params["docker_host"]))})
-    except (UpgradeError, BackupError, ComposeError, EngineError, OSError) as error:
-        text = f"service {module.params['service']}: {error}"
-        module.fail_json(msg=text, findings=[text])
+@calls.add(supports_check_mode=True)
+def find_way_back(engine: Engine, *, stack: str, service: str) -> NoWay | Way:
+    with failures_of(service):
+        way = WayBack.of(engine.get(f"/services/{stack}_{service}")["Spec"])
+        return Way([way.volume], hostname(engine, way.node)) if way else NoWay()
 
+
+@calls.add(supports_check_mode=True)
+def mark(engine: Engine, check_mode: bool, *, stack: str, service: str, earlier: Plan) -> Changed:
+    """Write the way back into a label of the service."""
+    (volume,) = earlier.volumes
+    wanted = partial(database_upgrade.marked, node=earlier.node, volume=volume, new=earlier.launch)
+    return _rewrite(engine, check_mode, stack, service, wanted)
+
+
+@calls.add(supports_check_mode=True)
+def unmark(engine: Engine, check_mode: bool, *, stack: str, service: str) -> Changed:
+    return _rewrite(engine, check_mode, stack, service, database_upgrade.unmarked)
+
+
+@calls.add(supports_check_mode=True)
+def settle(
+    engine: Engine, check_mode: bool, *, stack: str, service: str, earlier: Returned
+) -> Changed:
+    """Give the stopped service the image for its data, and remove the way back."""
+    wanted = partial(database_upgrade.settled, has_old_data=earlier.has_old_data)
+    return _rewrite(engine, check_mode, stack, service, wanted)
+
+
+def _rewrite(
+    engine: Engine, dry: bool, stack: str, service: str, wanted: Callable[[Api], dict[str, Any]]
+) -> Changed:
+    path = f"/services/{stack}_{service}"
+    with failures_of(service):
+        spec = engine.get(path)["Spec"]
+        if not dry:
+            update(engine, path, wanted)
+        return Changed(wanted(spec) != spec)
+
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,52 +6,27 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _pgcluster
 short_description: "[PRIVATE] Run a command in this node's member of the stack postgres"
-description:
-  - The program C(pgcluster) of the stack's image does the work.
+description: The program C(pgcluster) of the stack's image does the work.
 extends_documentation_fragment:
   - monsterstack.swarm.private
-options:
-  command:
-    description: The command.
-    type: str
-    required: true
-  request:
-    description: Its arguments.
-    type: dict
-    default: {}
-  passwords:
-    description: Passwords by database. The action derives them for the command C(provide).
-    type: dict
-    default: {}
-  dump:
-    description: The file for the command C(load). The action uploads it from the controller.
-    type: str
-    default: ""
-  required:
-    description: Whether to fail if this node has no member that can run the command.
-    type: bool
-    default: false
+  - monsterstack.swarm.calls
+  - monsterstack.swarm.engine
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-is_due:
-  description: Whether the swarm has the stack, so that another node must make its backup or drill.
-  returned: if this node has not run the command
-  type: bool
-"""
 
 import json
 import re
 import subprocess
 import tempfile
 import time
-
-from ansible.module_utils.basic import AnsibleModule
+from collections.abc import Mapping
+from typing import Any
 
 from ..module_utils.engine import progress
+from ..module_utils.engine.calls import Calls
 from ..module_utils.engine.commands import container_of, run
+from ..module_utils.engine.signatures import EMPTY, CallError, Secret
 from ..module_utils.model.times import first_moment
 from ..module_utils.postgres.creation import LONG_COMMANDS
 from ..module_utils.stackfile.postgres_proxy import MEMBER
@@ -64,6 +38,8 @@ SECONDS = 180
 UNKNOWN_FIELD = re.compile(r"TypeError: Request\S* got an unexpected keyword argument '(\w+)'")
 UNKNOWN_COMMAND = "Give one of these commands"
 PROGRESS = "pgcluster: "
+
+calls = Calls()
 
 
 def run_reporting(program: list[str], request: str, dump: str) -> tuple[int, str, str]:
@@ -93,41 +69,46 @@ def is_deployed() -> bool:
     return bool(container_of(MEMBER)) or run(inspect)[0] == 0
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "command": {"type": "str", "required": True},
-            "request": {"type": "dict", "default": {}},
-            "passwords": {"type": "dict", "default": {}, "no_log": True},
-            "dump": {"type": "str", "default": ""},
-            "required": {"type": "bool", "default": False},
-        },
-        supports_check_mode=True,
-    )
-    params, command = module.params, module.params["command"]
-    request = {"dry": module.check_mode, **params["request"]}
+@calls.add(supports_check_mode=True)
+def execute(
+    check_mode: bool,
+    *,
+    command: str,
+    request: Mapping[str, Any] = EMPTY,
+    passwords: Secret[Mapping[str, str]] = EMPTY,
+    dump: str = "",
+    required: bool = False,
+) -> Mapping[str, object]:
+    """Return the command's result. The action derives `passwords` by database, and uploads `dump`.
+
+    A node without a member that can run the command fails only if that is `required`. Its result
+    `is_due` says whether the swarm has the stack, so that another node must back it up or drill.
+    """
+    request = {"dry": check_mode, **request}
     if request.get("time"):
-        request["time"] = first_moment(request["time"])
+        request = {**request, "time": first_moment(request["time"])}
     code, output, errors = OTHER_MEMBER, "", ""
     if container := container_of(MEMBER, must_be_healthy=command not in ("status", "leave")):
         enter = ["docker", "exec", "--interactive", container]
         if command in LONG_COMMANDS:
             program = [*enter, "pgcluster", command]
-            code, output, errors = run_reporting(program, json.dumps(request), params["dump"])
+            code, output, errors = run_reporting(program, json.dumps(request), dump)
         else:
             program = [*enter, "timeout", str(SECONDS), "pgcluster", command]
-            request["passwords"] = params["passwords"]
-            code, output, errors = run(program, json.dumps(request))
+            code, output, errors = run(program, json.dumps({**request, "passwords": passwords}))
     if code == 0:
-        module.exit_json(**json.loads(output))
+        return dict(json.loads(output))
     # The other members report on one that ends while it is asked for the status.
-    if command == "status" or (code == OTHER_MEMBER and not params["required"]):
-        is_due = command in ("backup", "drill") and is_deployed()
-        module.exit_json(changed=False, is_due=is_due)
+    if command == "status" or (code == OTHER_MEMBER and not required):
+        return {"is_due": command in ("backup", "drill") and is_deployed()}
+    raise CallError(failure_text(command, code, errors))
+
+
+def failure_text(command: str, code: int, errors: str) -> str:
     if (unknown := UNKNOWN_FIELD.search(errors)) or errors.startswith(UNKNOWN_COMMAND):
         feature = unknown[1] if unknown else command
-        module.fail_json(
-            msg=f"The image of the stack postgres is too old for `{feature}`. Update it with a "
+        return (
+            f"The image of the stack postgres is too old for `{feature}`. Update it with a "
             "new tag: ansible-playbook rolling_update.yml -e stack=postgres "
             f"-e tag={time.strftime('%Y-%m-%d')}"
         )
@@ -135,8 +116,10 @@ def main() -> None:
         OTHER_MEMBER: "No healthy member of the stack postgres can do this. Run doctor.yml.",
         TIMED_OUT: f"PostgreSQL did not finish within {SECONDS} s. Run doctor.yml.",
     }
-    module.fail_json(msg=reasons.get(code) or errors.strip() or f"pgcluster ended with {code}.")
+    return reasons.get(code) or errors.strip() or f"pgcluster ended with {code}."
 
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

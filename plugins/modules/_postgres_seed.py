@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,54 +6,40 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _postgres_seed
 short_description: "[PRIVATE] Let one node create the PostgreSQL cluster, if no node has it"
-description:
-  - Without O(results) it only reads this node's disk.
+description: Every node inspects its disk first. Then each member decides on all results.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  results:
-    description: The results of that reading for all nodes, by host.
-    type: dict
-  host:
-    description: This node's name in O(results).
-    type: str
-  members:
-    description: The hosts that run a member.
-    type: list
-    elements: str
-    default: []
-  swarm_nodes:
-    description: The swarm's nodes, from C(_host_info).
-    type: list
-    elements: dict
-    default: []
-  was_released:
-    description: Whether the stack has a good release.
-    type: bool
-    default: false
-  accepts_loss:
-    description: Whether the user has confirmed that members are lost.
-    type: bool
-    default: false
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import socket
-from collections.abc import Mapping
-from dataclasses import asdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, stack_filter
+from ..module_utils.engine.calls import Calls, Changed
+from ..module_utils.engine.client import Engine, EngineError, stack_filter
 from ..module_utils.engine.host import STACK_LABEL
+from ..module_utils.model.api import Api
 from ..module_utils.postgres import creation as postgres
 from ..module_utils.postgres.creation import VOLUME, Disk
 from ..module_utils.stackfile.databases import has_member
 from ..module_utils.stackfile.postgres_proxy import POSTGRES
+
+ERRORS = (EngineError, OSError, postgres.SeedError)
+
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class Inspection:
+    """An unreachable node's result has neither field."""
+
+    disk: Disk | None = None
+    hostname: str | None = None
 
 
 def own_disk(engine: Engine) -> Disk:
@@ -62,14 +47,13 @@ def own_disk(engine: Engine) -> Disk:
     return postgres.read_disk(Path(volume["Mountpoint"])) if volume else Disk()
 
 
-def all_disks(params: Mapping[str, Any]) -> dict[str, Disk | None]:
+def all_disks(
+    results: Mapping[str, Inspection], swarm_nodes: Sequence[Api]
+) -> dict[str, Disk | None]:
     """Return the disks by host. A member's node that the inventory lacks counts as unreachable."""
-    results = params["results"]
-    disks = {
-        host: Disk(**read["disk"]) if "disk" in read else None for host, read in results.items()
-    }
-    labelled = {node["hostname"] for node in params["swarm_nodes"] if has_member(node["labels"])}
-    inspected = {read.get("hostname") for read in results.values()}
+    disks = {host: result.disk for host, result in results.items()}
+    labelled = {node["hostname"] for node in swarm_nodes if has_member(node["labels"])}
+    inspected = {result.hostname for result in results.values()}
     return {**dict.fromkeys(sorted(labelled - inspected)), **disks}
 
 
@@ -81,36 +65,34 @@ def apply(engine: Engine, seed: postgres.Seed) -> None:
         engine.raw("POST", f"/containers/{container['Id']}/stop", timeout=180)
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "results": {"type": "dict"},
-            "host": {"type": "str"},
-            "members": {"type": "list", "elements": "str", "default": []},
-            "swarm_nodes": {"type": "list", "elements": "dict", "default": []},
-            "was_released": {"type": "bool", "default": False},
-            "accepts_loss": {"type": "bool", "default": False},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    params = module.params
-    try:
-        engine = Engine(params["docker_host"])
-        if params["results"] is None:
-            module.exit_json(disk=asdict(own_disk(engine)), hostname=socket.gethostname())
-        # Another run may have created the cluster since the first reading.
-        disks = {**all_disks(params), params["host"]: own_disk(engine)}
-        seed = postgres.plan_seed(
-            disks, params["members"], params["was_released"], params["accepts_loss"]
-        )
-        is_chosen = seed.node == params["host"]
-        if is_chosen and not module.check_mode:
-            apply(engine, seed)
-        module.exit_json(changed=is_chosen)
-    except (EngineError, OSError, postgres.SeedError) as problem:
-        module.fail_json(msg=str(problem))
+@calls.add(supports_check_mode=True, errors=ERRORS)
+def inspect(engine: Engine) -> Inspection:
+    return Inspection(own_disk(engine), socket.gethostname())
 
+
+@calls.add(supports_check_mode=True, errors=ERRORS)
+def create(
+    engine: Engine,
+    check_mode: bool,
+    *,
+    results: Mapping[str, Inspection],
+    host: str,
+    members: Sequence[str] = (),
+    swarm_nodes: Sequence[Api] = (),
+    was_released: bool = False,
+    accepts_loss: bool = False,
+) -> Changed:
+    """`host` is this node's name in `results` and `members`. `swarm_nodes` are _host_info's."""
+    # Another run may have created the cluster since the inspection.
+    disks = {**all_disks(results, swarm_nodes), host: own_disk(engine)}
+    seed = postgres.plan_seed(disks, members, was_released, accepts_loss)
+    is_chosen = seed.node == host
+    if is_chosen and not check_mode:
+        apply(engine, seed)
+    return Changed(is_chosen)
+
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

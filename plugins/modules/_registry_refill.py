@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,49 +6,23 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _registry_refill
 short_description: "[PRIVATE] Push a node's copies of the images that a new registry lacks"
-description:
-  - Waits until the registry responds.
-  - The result C(digests) has what the registry has now, by reference. A push may change a digest.
-    C(problems) are the reasons why copies could not be pushed.
+description: Waits until the registry responds.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  images:
-    description: The images, as C(module_utils/registry/refill.py) has them.
-    type: list
-    elements: dict
-    required: true
-  rebuilt:
-    description: Push nothing, and look the images up under the tags of a new build.
-    type: bool
-    default: false
-  exact:
-    description: Reject a copy whose digest changes, because it may lack other nodes' platforms.
-    type: bool
-    default: false
-  address:
-    description: The registry.
-    type: str
-    required: true
-  username:
-    description: The user at the registry.
-    type: str
-    required: true
-  password:
-    description: That user's password. It is not stored on the node.
-    type: str
-    required: true
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 from collections.abc import Sequence
-from typing import Any
+from dataclasses import dataclass
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine, EngineError
+from ..module_utils.engine.signatures import Secret
 from ..module_utils.engine.waiting import attempts
 from ..module_utils.images.lookup import Registries, image_of
 from ..module_utils.images.pushing import Pusher
@@ -58,6 +31,17 @@ from ..module_utils.model.references import parse_reference
 from ..module_utils.registry.refill import Image, local_id
 
 START_SECONDS = 300  # a new node first pulls the registry's own image
+
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class Refilled:
+    """What the registry has now, and why copies could not be pushed. Both are by reference."""
+
+    changed: bool
+    digests: dict[str, str]
+    problems: dict[str, str]
 
 
 def digests_of(registries: Registries, references: Sequence[str]) -> list[str]:
@@ -88,7 +72,7 @@ def push(pusher: Pusher, image: Image, image_id: str, exact: bool) -> str:
     return pushed
 
 
-def refill(pusher: Pusher, images: Sequence[Image], exact: bool) -> dict[str, Any]:
+def push_missing(pusher: Pusher, images: Sequence[Image], exact: bool) -> Refilled:
     registries, references = pusher.registries, [image.reference for image in images]
     digests = dict(zip(references, digests_of(registries, references)))
     listed, problems, changed = registries.engine.get("/images/json"), {}, False
@@ -100,42 +84,44 @@ def refill(pusher: Pusher, images: Sequence[Image], exact: bool) -> dict[str, An
             except BuildError as error:
                 problems[image.reference] = error.log
     present = {reference: digest for reference, digest in digests.items() if digest}
-    return {"changed": changed, "digests": present, "problems": problems}
+    return Refilled(changed, present, problems)
 
 
-def rebuilt(registries: Registries, images: Sequence[Image]) -> dict[str, Any]:
+def find_rebuilt(registries: Registries, images: Sequence[Image]) -> Refilled:
     digests = {}
     for image in images:
         name = parse_reference(image.reference).name
         built = digests_of(registries, [f"{name}:{tag}" for tag in image.build_tags])
         if digest := next(filter(None, built), ""):
             digests[image.reference] = digest
-    return {"changed": False, "digests": digests, "problems": {}}
+    return Refilled(False, digests, {})
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "images": {"type": "list", "elements": "dict", "required": True},
-            "rebuilt": {"type": "bool", "default": False},
-            "exact": {"type": "bool", "default": False},
-            "address": {"type": "str", "required": True},
-            "username": {"type": "str", "required": True},
-            "password": {"type": "str", "required": True, "no_log": True},
-            **ENGINE_OPTIONS,
-        },
-    )
-    params = module.params
-    login = {key: params[key] for key in ("address", "username", "password")}
-    registries = Registries(module, Engine(params["docker_host"]), [login])
-    images = [Image(**image) for image in params["images"]]
-    try:
-        if params["rebuilt"]:
-            module.exit_json(**rebuilt(registries, images))
-        module.exit_json(**refill(Pusher(registries, login), images, params["exact"]))
-    except EngineError as error:
-        module.fail_json(msg=f"the new registry cannot be filled: {error}")
+@calls.add(failure="the new registry cannot be filled: {error}")
+def refill(
+    module: AnsibleModule,
+    engine: Engine,
+    *,
+    images: Sequence[Image],
+    address: str,
+    username: str,
+    password: Secret[str],
+    exact: bool = False,
+    rebuilt: bool = False,
+) -> Refilled:
+    """Push this node's copies, and do not store the login.
 
+    A push may change a digest, which `exact` rejects. With `rebuilt` nothing is pushed, and the
+    images are looked up under the tags of a new build.
+    """
+    login = {"address": address, "username": username, "password": password}
+    registries = Registries(module, engine, [login])
+    if rebuilt:
+        return find_rebuilt(registries, images)
+    return push_missing(Pusher(registries, login), images, exact)
+
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

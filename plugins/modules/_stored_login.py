@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,24 +6,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _stored_login
 short_description: "[PRIVATE] Store a registry login without contacting the registry"
-description:
-  - Adds the login to the Docker client's configuration of the user who runs the module, as
-    C(docker login) would. That command needs a registry that responds.
+description: The command C(docker login) needs a registry that responds.
 extends_documentation_fragment:
   - monsterstack.swarm.private
-options:
-  address:
-    description: The registry's host and port.
-    type: str
-    required: true
-  username:
-    description: The user.
-    type: str
-    required: true
-  password:
-    description: The user's password.
-    type: str
-    required: true
+  - monsterstack.swarm.calls
+  - monsterstack.swarm.engine
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -34,27 +20,27 @@ import json
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import private_files
+from ..module_utils.engine.calls import Calls, Changed
+from ..module_utils.engine.signatures import CallError, Secret
 from ..module_utils.images.docker_config import config_path, read_config, with_login
 
+calls = Calls()
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "address": {"type": "str", "required": True},
-            "username": {"type": "str", "required": True},
-            "password": {"type": "str", "required": True, "no_log": True},
-        },
-        supports_check_mode=True,
-    )
+
+@calls.add(supports_check_mode=True)
+def store(module: AnsibleModule, *, address: str, username: str, password: Secret[str]) -> Changed:
+    """Add the login to the Docker client's configuration of the user who runs the module."""
     path, before = config_path(), read_config(module)
-    after = with_login(before, module.params)
+    after = with_login(before, {"address": address, "username": username, "password": password})
     if after != before:
         try:
             private_files.ensure(path, json.dumps(after, indent=4), dry=module.check_mode)
         except OSError as error:
-            module.fail_json(msg=f"{path} cannot be written: {error.strerror}.")
-    module.exit_json(changed=after != before)
+            raise CallError(f"{path} cannot be written: {error.strerror}.") from error
+    return Changed(after != before)
 
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()
