@@ -7,6 +7,7 @@ meta/runtime.yml gives this action to the other modules that copy volumes too.
 
 from typing import Any
 
+from ..module_utils.engine.calls import with_arguments
 from ..plugin_utils.backup.zipped_program import zipped_program
 from ..plugin_utils.output import printing, progress
 
@@ -17,11 +18,12 @@ class ActionModule(printing.Speaking):
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
     ) -> dict[str, Any]:
-        args = self._task.args
-        is_staging = self._task.action.endswith("_volume_restore") and args.get("state") == "staged"
-        keys = ("file", "is_copy", "upgrade")
-        loads = is_staging and any(volume.get(key) for volume in args["volumes"] for key in keys)
-        if loads or args.get("passwords"):
-            args["program"] = zipped_program()
+        options = self._task.args
+        arguments = options.get("arguments", {})
+        is_staging = self._task.action.endswith("_volume_restore") and options["call"] == "stage"
+        volumes = arguments["volumes"] if is_staging else ()
+        loads = any(volume.get(key) for volume in volumes for key in ("file", "is_copy", "upgrade"))
+        if loads or arguments.get("passwords"):
+            self._task.args = with_arguments(options, program=zipped_program())
         with progress.following(self, task_vars, f"{printing.machine(self, task_vars or {})}: "):
             return super().run(tmp, task_vars)

@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -12,84 +11,49 @@ description:
   - In check mode it does not contact the repository.
 extends_documentation_fragment:
   - monsterstack.swarm.private
-options:
-  command:
-    description:
-      - V(install) makes O(config) the node's configuration, if it opens the repository.
-      - V(schedule) starts the timers of O(jobs) and stops the others.
-      - V(stop) stops all timers and jobs.
-      - V(run) runs O(jobs) now, as their timers do, and waits for them.
-      - V(stack) backs up the volumes of O(stack).
-      - V(before) backs up one O(part) of them for O(release), and returns the names as C(saved).
-      - V(prove) runs a backup and a drill, unless the last of each has succeeded.
-      - V(preflight) lists the data that no backup takes. The node notes which host folders services
-        write to, so that it still backs them up when the services are stopped.
-    type: str
-    choices: [install, schedule, stop, run, stack, before, prove, preflight]
-    required: true
-  stack:
-    description: The stack.
-    type: str
-  release:
-    description: The number of the release.
-    type: int
-  part:
-    description: The volumes with a database, or the others.
-    type: str
-    choices: [databases, files]
-  config:
-    description: The configuration, as JSON.
-    type: str
-  create:
-    description: With V(install), create the repository if it is missing.
-    type: bool
-    default: false
-  take_over:
-    description:
-      - With V(preflight), first let this swarm write to a repository that is another swarm's.
-      - A node with C(volume_backup_read_only) does not.
-    type: bool
-    default: false
-  jobs:
-    description: The jobs.
-    type: list
-    elements: str
-    choices: [backup, drill, prune]
-    default: []
-  include:
-    description: With V(preflight) in check mode, the patterns that V(install) would have written.
-    type: list
-    elements: str
-    default: []
-  exclude:
-    description: The same for what is excluded.
-    type: list
-    elements: str
-    default: []
+  - monsterstack.swarm.calls
+  - monsterstack.swarm.engine
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
-RETURN = r"""
-gaps:
-  description: The data that no backup takes, each with C(name), C(problem) and C(remedy). Null if
-    the node cannot tell.
-  returned: with V(preflight)
-  type: list
-  elements: dict
-"""
-
 import json
 import os
 import time
-from typing import Any
-
-from ansible.module_utils.basic import AnsibleModule
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Literal
 
 from ..module_utils.backup import job_progress, node_loss, node_program
 from ..module_utils.backup.node_program import BackupError
 from ..module_utils.engine import commands, progress
+from ..module_utils.engine.calls import Calls, Changed
 from ..module_utils.engine.private_files import private
+from ..module_utils.engine.signatures import Secret
+
+Job = Literal["backup", "drill", "prune"]
+Gap = dict[str, str]  # the `name` of data that no backup takes, the `problem` and the `remedy`
+
+calls = Calls()
+call = calls.add(supports_check_mode=True, errors=(BackupError, OSError))
+
+
+@dataclass(frozen=True)
+class Ran:
+    changed: bool
+    report: list[str]
+
+
+@dataclass(frozen=True)
+class Saved:
+    changed: bool
+    saved: list[str]
+
+
+@dataclass(frozen=True)
+class Gaps:
+    changed: bool
+    gaps: list[Gap] | None  # None if the node cannot tell
 
 
 def systemctl(*words: str) -> None:
@@ -98,39 +62,49 @@ def systemctl(*words: str) -> None:
         raise BackupError(f"systemctl {' '.join(words)} failed: {errors.strip()}")
 
 
-def install(config: str, create: bool, dry: bool) -> bool:
-    """Install the configuration, and return whether it changed."""
+@call
+def install(check_mode: bool, *, config: Secret[str], create: bool = False) -> Changed:
+    """Install the JSON `config` if it opens the repository. `create` makes a missing repository."""
     changed = not node_program.CONFIG.exists() or node_program.CONFIG.read_text("utf-8") != config
-    if not dry:
+    if not check_mode:
         with open(f"{node_program.CONFIG}.new", "w", encoding="utf-8", opener=private) as file:
             file.write(config)
         node_program.program("install", *(["create"] if create else []))
-    return changed
+    return Changed(changed)
 
 
-def schedule(jobs: list[str], dry: bool) -> bool:
-    """Enable exactly the timers of `jobs`, and return whether any started or stopped."""
+@call
+def schedule(check_mode: bool, *, jobs: Sequence[Job]) -> Changed:
+    """Enable exactly the timers of `jobs`."""
     running = node_program.running_timers()
-    if not dry:
+    if not check_mode:
         systemctl("daemon-reload")
         systemctl("enable", node_program.BOOT_UNIT)
         for job in node_program.JOBS:
             verb = "enable" if job in jobs else "disable"
             systemctl(verb, "--now", node_program.unit(job, "timer"))
-    return set(running) != set(jobs)
+    return Changed(set(running) != set(jobs))
 
 
-def stop(dry: bool) -> bool:
-    """Stop the units, and return whether any exist. A stopped backup runs its `after` hooks."""
+@call
+def stop(check_mode: bool) -> Changed:
+    """Stop all timers and jobs. A stopped backup runs its `after` hooks."""
     units = [
         *(node_program.unit(job, "timer") for job in node_program.JOBS),
         node_program.BOOT_UNIT,
     ]
     there = [unit for unit in units if os.path.exists(f"/etc/systemd/system/{unit}")]
-    if there and not dry:
+    if there and not check_mode:
         systemctl("disable", "--now", *there)
         systemctl("stop", node_program.unit("*", "service"))
-    return bool(there)
+    return Changed(bool(there))
+
+
+@call
+def run(check_mode: bool, *, jobs: Sequence[Job]) -> Ran:
+    """Run the jobs now, as their timers do, and wait for them."""
+    report = [line for job in jobs for line in run_job(job, check_mode)]
+    return Ran(bool(report) and list(jobs) != ["drill"], report)
 
 
 def run_job(job: str, dry: bool) -> list[str]:
@@ -155,40 +129,67 @@ def run_job(job: str, dry: bool) -> list[str]:
     return list(status.get("lines") or [])
 
 
-def back_up_stack(stack: str, dry: bool) -> dict[str, Any]:
-    if not dry:
+@call
+def back_up_stack(check_mode: bool, *, stack: str) -> Changed:
+    if not check_mode:
         progress.event(f"backing up {stack}")
         with job_progress.following(is_child=True):
             node_program.program("stack", stack)
-    return {"changed": True}
+    return Changed(True)
 
 
-def back_up_before(stack: str, release: int, part: str) -> dict[str, Any]:
+@call
+def back_up_before(
+    check_mode: bool, *, stack: str, release: int, part: Literal["databases", "files"]
+) -> Saved | Ran:
+    """Before a release, back up the stack's volumes with a database, or its other volumes."""
+    if check_mode:
+        return Ran(False, [])
     progress.status(f"backing up the {part} of {stack}")
     output = node_program.program("before", stack, str(release), part)
     saved = json.loads(output.splitlines()[-1])
-    return {"changed": bool(saved), "saved": saved}
+    return Saved(bool(saved), saved)
 
 
 def loss() -> str:
     return node_loss.cost(node_program.site(), node_program.status("backup").get("hours", 0))
 
 
-def prove(dry: bool) -> dict[str, Any]:
+@call
+def prove(check_mode: bool) -> Ran:
     """Run a backup and a drill, unless the last of each has succeeded."""
     jobs = ("backup", "drill")
     if all(
-        one.get("succeeded") and not one.get("errors") for one in map(node_program.status, jobs)
+        last.get("succeeded") and not last.get("errors") for last in map(node_program.status, jobs)
     ):
-        report = ["the last backup and the last drill have succeeded"]
-        return {"changed": False, "report": [*report, loss()]}
-    if dry:
-        return {"changed": True, "report": ["a backup and a drill would run"]}
-    report = [line for job in jobs for line in run_job(job, dry)]
-    return {"changed": True, "report": [*report, loss()]}
+        return Ran(False, ["the last backup and the last drill have succeeded", loss()])
+    if check_mode:
+        return Ran(True, ["a backup and a drill would run"])
+    report = [line for job in jobs for line in run_job(job, check_mode)]
+    return Ran(True, [*report, loss()])
 
 
-def preflight(patterns: dict[str, list[str]], dry: bool) -> list[dict[str, str]] | None:
+@call
+def find_gaps(
+    check_mode: bool,
+    *,
+    take_over: bool = False,
+    include: Sequence[str] = (),
+    exclude: Sequence[str] = (),
+) -> Gaps:
+    """List the data that no backup takes.
+
+    The node notes which host folders services write to, so that it still backs them up when the
+    services are stopped. `take_over` first lets this swarm write to another swarm's repository,
+    unless the node has volume_backup_read_only. A dry run uses the patterns `include` and
+    `exclude`, which `install` would have written.
+    """
+    changed, barred = claim(take_over, check_mode)
+    gaps = left_out({"include": include, "exclude": exclude}, check_mode)
+    return Gaps(changed, [*barred, *(gaps or ())] if barred else gaps)
+
+
+def left_out(patterns: Mapping[str, Sequence[str]], dry: bool) -> list[Gap] | None:
     if dry:  # the program may not be installed yet
         return node_program.left_out(patterns) or []
     if not node_program.CONFIG.exists():
@@ -197,7 +198,7 @@ def preflight(patterns: dict[str, list[str]], dry: bool) -> list[dict[str, str]]
     return node_program.left_out()
 
 
-def claim(take_over: bool, dry: bool) -> tuple[bool, list[dict[str, str]]]:
+def claim(take_over: bool, dry: bool) -> tuple[bool, list[Gap]]:
     """Return whether the swarm took the repository over, and a gap if it may not write there."""
     barred = ("FOREIGN", "TWIN")
     was_barred = node_program.access().get("access") in barred
@@ -212,63 +213,7 @@ def claim(take_over: bool, dry: bool) -> tuple[bool, list[dict[str, str]]]:
     return False, [gap]
 
 
-def run(module: AnsibleModule) -> dict[str, Any]:
-    params, dry = module.params, module.check_mode
-    if params["command"] == "install":
-        return {"changed": install(params["config"], params["create"], dry)}
-    if params["command"] == "schedule":
-        return {"changed": schedule(params["jobs"], dry)}
-    if params["command"] == "stop":
-        return {"changed": stop(dry)}
-    if params["command"] == "stack":
-        return back_up_stack(params["stack"], dry)
-    if params["command"] == "before" and not dry:
-        return back_up_before(params["stack"], params["release"], params["part"])
-    if params["command"] == "prove":
-        return prove(dry)
-    if params["command"] == "preflight":
-        patterns = {key: params[key] for key in ("include", "exclude")}
-        changed, barred = claim(params["take_over"], dry)
-        gaps = preflight(patterns, dry)
-        return {"changed": changed, "gaps": [*barred, *(gaps or ())] if barred else gaps}
-    report = [line for job in params["jobs"] for line in run_job(job, dry)]
-    return {"changed": bool(report) and params["jobs"] != ["drill"], "report": report}
-
-
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "command": {
-                "type": "str",
-                "choices": [
-                    *("install", "schedule", "stop", "run", "stack", "before", "prove"),
-                    "preflight",
-                ],
-                "required": True,
-            },
-            "stack": {"type": "str"},
-            "release": {"type": "int"},
-            "part": {"type": "str", "choices": ["databases", "files"]},
-            "config": {"type": "str", "no_log": True},
-            "create": {"type": "bool", "default": False},
-            "take_over": {"type": "bool", "default": False},
-            "jobs": {
-                "type": "list",
-                "elements": "str",
-                "choices": ["backup", "drill", "prune"],
-                "default": [],
-            },
-            "include": {"type": "list", "elements": "str", "default": []},
-            "exclude": {"type": "list", "elements": "str", "default": []},
-        },
-        required_if=[("command", "install", ["config"])],
-        supports_check_mode=True,
-    )
-    try:
-        module.exit_json(**run(module))
-    except (BackupError, OSError) as error:
-        module.fail_json(msg=str(error))
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()

@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -10,65 +9,54 @@ short_description: "[PRIVATE] Copy volumes to this node or to the shared storage
 description:
   - Copies into a folder beside the target. Only a verified copy takes the target's place, and data
     that was there is kept under another name. A source is never changed.
-  - Only V(measured) runs in check mode.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  state:
-    description:
-      - V(measured) changes nothing. V(served) offers the sources to another node.
-      - V(copied) copies while services write. V(completed) copies the rest, verifies, and puts the
-        copy in place.
-      - V(cleaned) removes the container that did the work.
-    type: str
-    choices: [measured, served, copied, completed, cleaned]
-    required: true
-  copies:
-    description: Each with a C(source) and a C(target), a volume's name or a shared folder.
-    type: list
-    elements: dict
-    default: []
-  address:
-    description: The address at which another node serves the sources; empty for this node's own.
-    type: str
-    default: ''
-  size:
-    description: Bytes of the sources. A copy for which there is no room does not begin.
-    type: int
-    default: 0
-  stack:
-    description: The stack whose label new volumes get.
-    type: str
-    default: ''
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-installer:
-  description: The package manager if rsync is missing, else empty.
-  returned: when O(state=measured)
-  type: str
-"""
 
 import json
 import os
 import shutil
 import time
+from collections.abc import Sequence
+from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
-
-from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import progress
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls, Changed, Report
+from ..module_utils.engine.client import Engine, EngineError
 from ..module_utils.engine.host import STACK_LABEL
 from ..module_utils.hosts import system
 from ..module_utils.model.units import size_text
 from ..module_utils.volumes import folders, transfer
 from ..module_utils.volumes.data_folders import MARK
 from ..module_utils.volumes.transfer import TransferError
+
+calls = Calls()
+call = calls.add(supports_check_mode=True, errors=(TransferError, EngineError, OSError))
+
+
+@dataclass(frozen=True)
+class Copy:
+    """Both are a volume's name or a shared folder."""
+
+    source: str
+    target: str
+
+
+@dataclass(frozen=True)
+class Measured:
+    size: int  # bytes
+    installer: str  # the package manager if rsync is missing, else empty
+
+
+@dataclass(frozen=True)
+class Served:
+    changed: bool
+    address: str
 
 
 def folder_of(engine: Engine, name: str, labels: dict[str, str] | None = None) -> str:
@@ -88,41 +76,51 @@ def folder_of(engine: Engine, name: str, labels: dict[str, str] | None = None) -
     return str(found["Mountpoint"])
 
 
-def measured(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
-    size = sum(folders.size_of(folder_of(engine, one["source"])) for one in params["copies"])
-    for copy in params["copies"]:
-        if copy["target"].startswith("/"):
-            folder_of(engine, copy["target"])
-    installer = "" if os.path.exists("/usr/bin/rsync") else system.package_manager()
-    return {"changed": False, "size": size, "installer": installer}
+@call
+def measure(engine: Engine, *, copies: Sequence[Copy] = ()) -> Measured:
+    size = sum(folders.size_of(folder_of(engine, copy.source)) for copy in copies)
+    for copy in copies:
+        if copy.target.startswith("/"):
+            folder_of(engine, copy.target)
+    return Measured(size, "" if os.path.exists("/usr/bin/rsync") else system.package_manager())
 
 
-def served(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
-    sources = {one["source"]: folder_of(engine, one["source"]) for one in params["copies"]}
-    return {"changed": True, "address": transfer.serve(sources)}
+@call
+def serve(engine: Engine, check_mode: bool, *, copies: Sequence[Copy]) -> Served | Changed:
+    """Offer the sources to another node."""
+    if check_mode:
+        return Changed(True)
+    sources = {copy.source: folder_of(engine, copy.source) for copy in copies}
+    return Served(True, transfer.serve(sources))
 
 
-def passes(engine: Engine, params: dict[str, Any]) -> list[tuple[str, str, str]]:
-    """Return (rsync's source, the staging folder, the target) for each copy."""
-    served_at = f"rsync://{params['address']}/data"
+def passes(engine: Engine, copies: Sequence[Copy], address: str) -> list[tuple[str, str, str]]:
+    """Return (rsync's source, the staging folder, the target) for each copy.
+
+    Another node serves the sources at `address`. Without one, they are this node's own.
+    """
     return [
         (
-            f"{served_at}/{copy['source']}"
-            if params["address"]
-            else folder_of(engine, copy["source"]),
-            folder_of(engine, f"{copy['target']}-moving", {}),
-            copy["target"],
+            f"rsync://{address}/data/{copy.source}" if address else folder_of(engine, copy.source),
+            folder_of(engine, f"{copy.target}-moving", {}),
+            copy.target,
         )
-        for copy in params["copies"]
+        for copy in copies
     ]
 
 
-def copied(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
-    if params["address"]:
+@call
+def begin(
+    engine: Engine, check_mode: bool, *, copies: Sequence[Copy], address: str = "", size: int = 0
+) -> Changed:
+    """Copy while services write, if there is room for the `size` bytes of the sources."""
+    if check_mode:
+        return Changed(True)
+    if address:
         transfer.clean()
         transfer.make_image()
-    found = passes(engine, params)
-    needed = params["size"] - sum(folders.size_of(staging) for _source, staging, _target in found)
+    found = passes(engine, copies, address)
+    needed = size - sum(folders.size_of(staging) for _source, staging, _target in found)
     free = shutil.disk_usage(found[0][1]).free
     if needed + folders.SPARE_BYTES > free:
         raise TransferError(
@@ -132,17 +130,23 @@ def copied(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
     for source, staging, target in found:
         progress.event(f"copying to {target}")
         transfer.copy(source, staging, live=True)
-    return {"changed": True}
+    return Changed(True)
 
 
-def completed(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
-    found, lines = passes(engine, params), []
+@call
+def complete(
+    engine: Engine, check_mode: bool, *, copies: Sequence[Copy], address: str = "", stack: str = ""
+) -> Report | Changed:
+    """Copy the rest, verify it, and put the copy in place. New volumes get the `stack`'s label."""
+    if check_mode:
+        return Changed(True)
+    found, lines = passes(engine, copies, address), []
     for source, staging, target in found:
         progress.event(f"copying the last changes to {target}")
         transfer.complete(source, staging)
     os.sync()
     for _source, staging, target in found:
-        folder = folder_of(engine, target, {STACK_LABEL: params["stack"]})
+        folder = folder_of(engine, target, {STACK_LABEL: stack})
         if not folders.is_empty(folder):
             aside = f"{target}-replaced-{time.strftime('%Y%m%dT%H%M%S', time.gmtime())}"
             os.rename(folder, folder_of(engine, aside, {}))
@@ -155,38 +159,18 @@ def completed(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
             os.mkdir(staging)
             engine.delete(f"/volumes/{target}-moving")
     os.sync()
-    return {"changed": True, "lines": lines}
+    return Report(True, lines)
 
 
-def cleaned(_engine: Engine, _params: dict[str, Any]) -> dict[str, Any]:
-    transfer.clean()
-    return {"changed": True}
+@call
+def clean(check_mode: bool) -> Changed:
+    """Remove the container that did the work."""
+    if not check_mode:
+        transfer.clean()
+    return Changed(True)
 
 
-WORK = {work.__name__: work for work in (measured, served, copied, completed, cleaned)}
-
-
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "choices": [*WORK], "required": True},
-            "copies": {"type": "list", "elements": "dict", "default": []},
-            "address": {"type": "str", "default": ""},
-            "size": {"type": "int", "default": 0},
-            "stack": {"type": "str", "default": ""},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    state = module.params["state"]
-    if module.check_mode and state != "measured":
-        module.exit_json(changed=True)
-    try:
-        result = WORK[state](Engine(module.params["docker_host"]), module.params)
-    except (TransferError, EngineError, OSError) as problem:
-        module.fail_json(msg=str(problem))
-    module.exit_json(**result)
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()

@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,32 +6,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_file
 short_description: "[PRIVATE] Restore one file into a volume, while its services run"
-description:
-  - Without O(file), a manager finds the file in the snapshots. It returns C(file) and the
-    C(hostname) of the node with the volume, which then writes it.
+description: A manager finds the file in the snapshots, and the node with the volume writes it.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  stack:
-    description: The stack.
-    type: str
-    required: true
-  path:
-    description: The file's path in the container.
-    type: str
-    required: true
-  service:
-    description: The service, if several have their own data at that path.
-    type: str
-    default: ""
-  choice:
-    description: The extra variables C(snapshot) and C(from_cluster).
-    type: dict
-    default: {}
-  file:
-    description: The result C(file) of the manager.
-    type: dict
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -41,21 +19,37 @@ import contextlib
 import json
 import subprocess
 import tempfile
-from collections.abc import Iterator, Sequence
-from dataclasses import asdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import Any
-
-from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.backup import node_program, parts, restores
 from ..module_utils.backup.node_program import BackupError
 from ..module_utils.backup.parts import PartError
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
+from ..module_utils.engine.calls import Calls, Report
+from ..module_utils.engine.client import Engine, EngineError, epoch
+from ..module_utils.engine.signatures import EMPTY, CallError
 from ..module_utils.model.api import Api
 from ..module_utils.stackfile import mounts
 from ..module_utils.volumes import data_folders, file_restore
 from ..module_utils.volumes.file_restore import Located
+
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class Found:
+    hostname: str  # of the node with the volume
+    file: Located
+
+
+@contextlib.contextmanager
+def errors_as_findings() -> Iterator[None]:
+    """A finding is printed without the host's name."""
+    try:
+        yield
+    except (PartError, BackupError, EngineError, OSError) as error:
+        raise CallError(str(error), findings=[str(error)]) from error
 
 
 def pieces(arguments: Sequence[str]) -> Iterator[bytes]:
@@ -75,30 +69,43 @@ def pieces(arguments: Sequence[str]) -> Iterator[bytes]:
             raise BackupError(" ".join(errors.read(1000).decode(errors="replace").split()))
 
 
-def locate(engine: Engine, params: Api) -> dict[str, Any]:
+@calls.add(supports_check_mode=True)
+def locate(
+    engine: Engine, *, stack: str, path: str, service: str = "", choice: Mapping[str, str] = EMPTY
+) -> Found:
+    """Find the file at a container's `path`. Several services may have their own data there.
+
+    `choice` has the extra variables `snapshot` and `from_cluster`.
+    """
+    with errors_as_findings():
+        return find(engine, stack, path, service, choice)
+
+
+def find(engine: Engine, stack: str, path: str, service: str, choice: Mapping[str, str]) -> Found:
     services, tasks, nodes = map(engine.get, ("/services", "/tasks", "/nodes"))
-    places = parts.places_of(services, params["stack"])
-    place, inner = parts.locate(places, params["path"], params["service"])
+    places = parts.places_of(services, stack)
+    place, inner = parts.locate(places, path, service)
     hostname = node_with(restores.mounted(services, tasks, nodes)[place.volume], nodes)
     listed = json.loads(node_program.program("snapshots"))
     listed["founded"] = epoch(engine.get("/swarm")["CreatedAt"])
-    request = restores.request_of(listed, params["choice"])
+    request = restores.request_of(listed, choice)
     sources = parts.candidates(place.volume, restores.sources_of(listed["snapshots"]), request)
     whole = f"ansible-playbook playbooks/volume_restore.yml -e volume={place.volume}"
     is_unproven = any(
-        one["id"] == sources[0].id and one.get("unproven") for one in listed["snapshots"]
+        snapshot["id"] == sources[0].id and snapshot.get("unproven")
+        for snapshot in listed["snapshots"]
     )
     if is_unproven or parts.is_dumped(pieces, listed["snapshots"], sources[0], inner):
         raise PartError(f"{place.target} has a database, which is only restored whole: {whole}")
     part = parts.find(pieces, sources, inner)
     entry = part.entry
     if entry.kind != "file" or not inner:
-        raise PartError(f"{params['path']} is no single file in a volume. To restore all: {whole}")
+        raise PartError(f"{path} is no single file in a volume. To restore all: {whole}")
     aside = f"{mounts.volume_stem(place.volume)}.before.{request.stamp}"
     wanted = asdict(file_restore.Wanted(inner, part.size, entry.mode, entry.owner))
     source, journals = part.source, list(part.journals)
     file = Located(place.volume, aside, source.id, str(source), entry.path, journals, wanted)
-    return {"changed": False, "hostname": hostname, "file": asdict(file)}
+    return Found(hostname, file)
 
 
 def node_with(volume: Api, nodes: list[Api]) -> str:
@@ -120,37 +127,18 @@ def root_of(engine: Engine, name: str) -> Iterator[Path]:
         yield folder
 
 
-def restore(engine: Engine, params: Api, dry: bool) -> dict[str, Any]:
-    path, file = params["path"], Located(**params["file"])
-
+@calls.add(supports_check_mode=True)
+def restore(engine: Engine, check_mode: bool, *, stack: str, path: str, file: Located) -> Report:
     def aside() -> Path:
         return Path(engine.post("/volumes/create", {"Name": file.aside})["Mountpoint"])
 
-    with file_restore.fetched(pieces, file) as found, root_of(engine, file.volume) as root:
-        outcome = file_restore.restore(root, *found, aside, dry)
-    return {"changed": outcome.changed, "lines": outcome.lines(params["stack"], path, file, dry)}
+    with errors_as_findings():
+        with file_restore.fetched(pieces, file) as found, root_of(engine, file.volume) as root:
+            outcome = file_restore.restore(root, *found, aside, check_mode)
+        return Report(outcome.changed, outcome.lines(stack, path, file, check_mode))
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "stack": {"type": "str", "required": True},
-            "path": {"type": "str", "required": True},
-            "service": {"type": "str", "default": ""},
-            "choice": {"type": "dict", "default": {}},
-            "file": {"type": "dict"},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    params, engine = module.params, Engine(module.params["docker_host"])
-    try:
-        if params["file"] is None:
-            module.exit_json(**locate(engine, params))
-        module.exit_json(**restore(engine, params, module.check_mode))
-    except (PartError, BackupError, EngineError, OSError) as error:
-        module.fail_json(msg=str(error), findings=[str(error)])
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()

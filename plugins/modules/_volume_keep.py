@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,80 +6,26 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_keep
 short_description: "[PRIVATE] Merge the data of tasks and saved copies into volumes"
-description:
-  - V(found) returns the node's C(sources) and the C(node) itself, as
-    module_utils/volumes/keep_model.py defines them. A manager adds the task C(history) limit, the
-    volumes that are C(mounted) by service, the C(halted) services and the C(jobs).
-  - V(listed) returns the C(listings) of the node's sources, by volume.
-  - V(saved) makes saved copies of the node's ended tasks.
-  - V(placed) returns the C(merges) with the nodes that have the volumes' pins, all C(nodes) that
-    take part, and the C(transfers) between them.
-  - V(exported) copies the node's sources into scratch volumes, and V(merged) moves those into the
-    volumes. V(cleaned) removes the scratch volumes and the merged saved copies.
+description: An argument C(node) is the node's own name in the inventory.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  state:
-    description: V(placed) and V(halted) run on a manager. With V(halted), the tasks of O(services)
-      end, and their containers stay.
-    type: str
-    choices: [found, listed, saved, placed, halted, exported, merged, cleaned]
-    required: true
-  stack:
-    description: Name of the stack.
-    type: str
-    default: ""
-  services:
-    description: Short names. With V(found), the service that has O(paths); by default any.
-    type: list
-    elements: str
-    default: []
-  paths:
-    description: Paths that count as data, besides those that the scan finds.
-    type: list
-    elements: str
-    default: []
-  to_folder:
-    description: The folder for files that lie among the sources.
-    type: str
-    default: ""
-  node:
-    description: This node's name in the inventory.
-    type: str
-    default: ""
-  merges:
-    description: Each is a C(Merge).
-    type: list
-    elements: dict
-    default: []
-  hosts:
-    description: With V(placed), the nodes' names in the inventory by those in Swarm.
-    type: dict
-    default: {}
-  lock_owner:
-    description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
-    type: dict
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import tarfile
 import time
-from dataclasses import asdict, replace
-from typing import Any
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.backup.node_program import BackupError
 from ..module_utils.engine import progress
-from ..module_utils.engine.client import (
-    ENGINE_OPTIONS,
-    Engine,
-    EngineError,
-    short_name,
-    stack_filter,
-)
+from ..module_utils.engine.calls import Calls, Changed, Report
+from ..module_utils.engine.client import Engine, EngineError, short_name, stack_filter
 from ..module_utils.engine.lock import LockLostError, Renewal
 from ..module_utils.engine.specs import update
 from ..module_utils.model import stopped
@@ -91,39 +36,79 @@ from ..module_utils.release.services import wait
 from ..module_utils.stackfile import mounts
 from ..module_utils.volumes import container_save, keep_facts, keep_merge, keep_plan
 from ..module_utils.volumes.container_writes import task_of
-from ..module_utils.volumes.keep_model import Merge, RejectedError
+from ..module_utils.volumes.keep_model import Merge, RejectedError, Transfer
 from ..module_utils.volumes.saved_copies import SavedPath
 
 STOP_SECONDS = 900
-STATES = ["found", "listed", "saved", "placed", "halted", "exported", "merged", "cleaned"]
+
+calls = Calls()
+call = calls.add(
+    supports_check_mode=True,
+    errors=(BackupError, EngineError, LockLostError, OSError, RejectedError, tarfile.TarError),
+)
+
+
+@dataclass(frozen=True)
+class Listed:
+    listings: dict[str, dict[str, str]]  # by volume and source
+
+
+@dataclass(frozen=True)
+class Placed:
+    merges: list[Merge]
+    nodes: list[str]  # all that take part
+    transfers: Sequence[Transfer]
+
+
+def engine_of(module: AnsibleModule) -> Engine:
+    """Removing a volume takes as long as its files need."""
+    return Engine(module.params["docker_host"], timeout=600)
 
 
 def services_of(engine: Engine, stack: str) -> dict[str, Api]:
     services = engine.get("/services", filters=stack_filter(stack))
-    return {short_name(stack, one["Spec"]["Name"]): one for one in services}
+    return {short_name(stack, service["Spec"]["Name"]): service for service in services}
 
 
-def find(engine: Engine, params: Api) -> dict[str, Any]:
-    stack, service = params["stack"], next(iter(params["services"]), "")
-    paths = [mounts.normal(path) for path in params["paths"]]
-    to_folder = mounts.normal(params["to_folder"])
-    search = keep_facts.Search(stack, params["node"], service, paths, to_folder)
-    sources = keep_facts.sources_of(engine, search)
-    found = {"sources": list(map(asdict, sources)), "node": asdict(keep_facts.node_of(engine))}
+@call
+def find(
+    module: AnsibleModule,
+    *,
+    stack: str,
+    node: str,
+    services: Sequence[str] = (),
+    paths: Sequence[str] = (),
+    to_folder: str = "",
+) -> Mapping[str, object]:
+    """Return the node's sources. A manager adds what Swarm knows of the stack's services.
+
+    Besides what the scan finds, `paths` count as data in the first of `services`, or in all.
+    `to_folder` is the folder for files that lie among the sources.
+    """
+    engine, wanted = engine_of(module), [mounts.normal(path) for path in paths]
+    search = keep_facts.Search(
+        stack, node, next(iter(services), ""), wanted, mounts.normal(to_folder)
+    )
+    found = {"sources": keep_facts.sources_of(engine, search), "node": keep_facts.node_of(engine)}
     if not (swarm := engine.get("/info")["Swarm"].get("Cluster")):
         return found
-    specs = {name: one["Spec"] for name, one in services_of(engine, stack).items()}
-    mounted = {name: [one.name for one in mounts.of_spec(spec)] for name, spec in specs.items()}
+    specs = {name: service["Spec"] for name, service in services_of(engine, stack).items()}
+    mounted = {name: [mount.name for mount in mounts.of_spec(spec)] for name, spec in specs.items()}
     halted = [name for name, spec in specs.items() if stopped.is_halted(spec)]
     history = swarm["Spec"]["Orchestration"].get("TaskHistoryRetentionLimit", 0)
     jobs = [name for name, spec in specs.items() if any("Job" in mode for mode in spec["Mode"])]
     return {**found, "mounted": mounted, "halted": halted, "jobs": jobs, "history": history}
 
 
-def place(engine: Engine, merges: list[Merge], hosts: Api) -> dict[str, Any]:
+@call
+def place(module: AnsibleModule, *, merges: Sequence[Merge], hosts: Mapping[str, str]) -> Placed:
+    """Give each merge to the node with its volume's pin, on a manager.
+
+    `hosts` has the nodes' names in the inventory by those in Swarm.
+    """
     pinned = {
         label.removeprefix(mounts.PIN): node["Description"]["Hostname"]
-        for node in engine.get("/nodes")
+        for node in engine_of(module).get("/nodes")
         for label in node["Spec"].get("Labels") or {}
         if label.startswith(mounts.PIN)
     }
@@ -133,23 +118,27 @@ def place(engine: Engine, merges: list[Merge], hosts: Api) -> dict[str, Any]:
         if holder and holder not in hosts:
             raise RejectedError(f"{holder} gets {merge.volume}, so it must be in the inventory.")
         placed.append(replace(merge, node=hosts[holder]) if holder else merge)
-    return {
-        "merges": list(map(asdict, placed)),
-        "nodes": sorted({node for merge in placed for node in (merge.node, *merge.senders)}),
-        "transfers": list(map(asdict, keep_plan.transfers(placed))),
-    }
+    nodes = sorted({node for merge in placed for node in (merge.node, *merge.senders)})
+    return Placed(placed, nodes, keep_plan.transfers(placed))
 
 
-def list_sources(engine: Engine, merges: list[Merge], node: str) -> dict[str, dict[str, str]]:
+@call
+def list_sources(module: AnsibleModule, *, merges: Sequence[Merge], node: str) -> Listed:
+    engine = engine_of(module)
     listings = {merge.volume: keep_merge.listings_of(engine, merge, node) for merge in merges}
-    return {
+    texts = {
         volume: {source: listing.to_text() for source, listing in own.items()}
         for volume, own in listings.items()
     }
+    return Listed(texts)
 
 
-def save_ended(engine: Engine, merges: list[Merge], node: str) -> bool:
-    """Make a saved copy of each ended task that is a source, and return whether there is any."""
+@call
+def save_ended(module: AnsibleModule, *, merges: Sequence[Merge], node: str) -> Changed:
+    """Make a saved copy of each ended task that is a source."""
+    if module.check_mode:
+        return Changed(True)
+    engine = engine_of(module)
     paths: dict[str, list[SavedPath]] = {}
     for part in (part for merge in merges for part in merge.parts if part.node == node):
         own = [SavedPath(entry, 1, 0, is_loose=True) for entry in part.entries]
@@ -161,78 +150,64 @@ def save_ended(engine: Engine, merges: list[Merge], node: str) -> bool:
         container = engine.get(f"/containers/{name}/json")
         task = task_of(name, container["Config"]["Labels"], is_running=False)
         container_save.save(engine, container, task, wanted)
-    return bool(paths)
+    return Changed(bool(paths))
 
 
-def stop(engine: Engine, params: Api) -> bool:
-    """End the services' tasks, and return whether any of them was not halted yet."""
-    services = services_of(engine, params["stack"])
-    named = [services[name] for name in params["services"] if name in services]
+@call
+def stop(
+    module: AnsibleModule, lock_owner: Api | None, *, stack: str, services: Sequence[str]
+) -> Changed:
+    """End the tasks of the services with these short names, on a manager. Their containers stay."""
+    if module.check_mode:
+        return Changed(True)
+    engine = engine_of(module)
+    present = services_of(engine, stack)
+    named = [present[name] for name in services if name in present]
     for service in named:
         update(engine, f"/services/{service['ID']}", halt.halted)
+    ids = [service["ID"] for service in named]
 
     def running() -> str:
-        left = still_there(engine.get("/tasks"), engine.get("/nodes"), [one["ID"] for one in named])
+        left = still_there(engine.get("/tasks"), engine.get("/nodes"), ids)
         return ", ".join(task["ID"] for task in left)
 
-    renewal = Renewal(engine, params["lock_owner"])
+    renewal = Renewal(engine, lock_owner)
     if left := wait(running, time.monotonic() + STOP_SECONDS, renewal.keep):
         raise RejectedError(f"the tasks {left} still run after {STOP_SECONDS} s.")
-    return not all(stopped.is_halted(one["Spec"]) for one in named)
+    return Changed(not all(stopped.is_halted(service["Spec"]) for service in named))
 
 
-def run(engine: Engine, params: Api, dry: bool) -> dict[str, Any]:
-    state, node = params["state"], params["node"]
-    merges = [Merge.from_json(merge) for merge in params["merges"]]
-    if state == "found":
-        return {"changed": False, **find(engine, params)}
-    if state == "listed":
-        return {"changed": False, "listings": list_sources(engine, merges, node)}
-    if state == "placed":
-        return {"changed": False, **place(engine, merges, params["hosts"])}
-    if dry:
-        return {"changed": True}
-    if state == "saved":
-        return {"changed": save_ended(engine, merges, node)}
-    if state == "halted":
-        return {"changed": stop(engine, params)}
-    if state == "cleaned":
-        return {"changed": True, "lines": keep_merge.clean_up(engine, merges, node)}
-    lines = []
+@call
+def export(module: AnsibleModule, *, merges: Sequence[Merge], node: str) -> Report | Changed:
+    """Copy the node's sources into scratch volumes."""
+    if module.check_mode:
+        return Changed(True)
+    engine = engine_of(module)
     for merge in merges:
-        if state == "exported":
-            progress.event(f"copying the files for the volume {merge.volume}")
-            keep_merge.export(engine, merge, node)
-        else:
-            lines += keep_merge.fill(engine, params["stack"], merge)
-    return {"changed": True, "lines": lines}
+        progress.event(f"copying the files for the volume {merge.volume}")
+        keep_merge.export(engine, merge, node)
+    return Report(True, [])
 
 
-def main() -> None:
-    names = {"type": "list", "elements": "str", "default": []}
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "choices": STATES, "required": True},
-            "stack": {"type": "str", "default": ""},
-            "services": names,
-            "paths": names,
-            "to_folder": {"type": "str", "default": ""},
-            "node": {"type": "str", "default": ""},
-            "merges": {"type": "list", "elements": "dict", "default": []},
-            "hosts": {"type": "dict", "default": {}},
-            "lock_owner": {"type": "dict"},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    problems = (BackupError, EngineError, LockLostError, OSError, RejectedError, tarfile.TarError)
-    try:
-        # Removing a volume takes as long as its files need.
-        engine = Engine(module.params["docker_host"], timeout=600)
-        module.exit_json(**run(engine, module.params, module.check_mode))
-    except problems as problem:
-        module.fail_json(msg=str(problem))
+@call
+def fill(module: AnsibleModule, *, stack: str, merges: Sequence[Merge]) -> Report | Changed:
+    """Move the files of the scratch volumes into the volumes."""
+    if module.check_mode:
+        return Changed(True)
+    engine = engine_of(module)
+    lines = [line for merge in merges for line in keep_merge.fill(engine, stack, merge)]
+    return Report(True, lines)
 
+
+@call
+def clean(module: AnsibleModule, *, merges: Sequence[Merge], node: str) -> Report | Changed:
+    """Remove the scratch volumes and the merged saved copies."""
+    if module.check_mode:
+        return Changed(True)
+    return Report(True, keep_merge.clean_up(engine_of(module), merges, node))
+
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

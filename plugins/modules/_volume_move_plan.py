@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -7,55 +6,21 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _volume_move_plan
 short_description: "[PRIVATE] Plan the move of a volume to another node or to shared storage"
-description:
-  - Runs on a manager, and reads the stack's current release.
+description: Runs on a manager, and reads the stack's current release.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  stack:
-    description: Name of the stack.
-    type: str
-    required: true
-  volume:
-    description: The volume's name in the stack file.
-    type: str
-    required: true
-  to:
-    description: A node's host name, or V(shared).
-    type: str
-    required: true
-  pins:
-    description: The labels under C(pins) of the stack's C(definition.yml).
-    type: list
-    elements: str
-    default: []
-  shared:
-    description: Whether that file calls the volume shared.
-    type: bool
-    default: false
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
-RETURN = r"""
-move:
-  description:
-    - The C(services), the C(sender), the C(receiver), their C(copies), the C(labels) to set, and
-      the stack file afterwards as C(document).
-    - C(text) is the compose file for those services, C(needed) whether anything is left to do, and
-      C(seconds) how long their start may take. C(lines) say the plan.
-  returned: success
-  type: dict
-"""
-
-from dataclasses import asdict, replace
-from typing import Any
-
-from ansible.module_utils.basic import AnsibleModule
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass, replace
 
 from ..module_utils.engine import host
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine, EngineError
 from ..module_utils.records import history
 from ..module_utils.records.store import look_at_releases
 from ..module_utils.records.stored import current_record
@@ -65,10 +30,36 @@ from ..module_utils.stackfile import compose
 from ..module_utils.stackfile.compose_values import ComposeError
 from ..module_utils.volumes import move
 
+calls = Calls()
 
-def planned(engine: Engine, request: move.Request) -> dict[str, Any]:
-    """Return the result's `move`. Raises MoveError, ComposeError and EngineError."""
-    stack = request.stack
+
+@dataclass(frozen=True)
+class Planned:
+    """`move` has the fields of a Move, and three more.
+
+    `text` is the compose file for its services, `needed` whether anything is left to do, and
+    `seconds` how long their start may take.
+    """
+
+    move: dict[str, object]
+
+
+@calls.add(
+    supports_check_mode=True,
+    errors=(move.MoveError, ComposeError, EngineError),
+    failure="{volume} is not moved: {error}",
+)
+def plan(
+    engine: Engine,
+    *,
+    stack: str,
+    volume: str,
+    to: str,
+    pins: Sequence[str] = (),
+    shared: bool = False,
+) -> Planned:
+    """The arguments are those of a move.Request."""
+    request = move.Request(stack, volume, to, pins, shared)
     records, _ids, running = look_at_releases(engine, stack)
     record = current_record(records)
     if not record or not record.get("compose"):
@@ -100,33 +91,16 @@ def planned(engine: Engine, request: move.Request) -> dict[str, Any]:
     part = {**found.document, "services": {name: bodies[name] for name in found.services}}
     stopped = any(running[name]["stopped"] for name in found.services)
     every = {name: {"action": "changed"} for name in found.services}
-    return {
+    planned = {
         **asdict(found),
         "text": compose.dump(deployable.redeployable(part)),
         "needed": bool(found.copies) or stopped or found.document != record["compose"],
         "seconds": timing.seconds_needed(found.document, every),
     }
+    return Planned(planned)
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "stack": {"type": "str", "required": True},
-            "volume": {"type": "str", "required": True},
-            "to": {"type": "str", "required": True},
-            "pins": {"type": "list", "elements": "str", "default": []},
-            "shared": {"type": "bool", "default": False},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    request = move.Request(*(module.params[k] for k in ("stack", "volume", "to", "pins", "shared")))
-    try:
-        found = planned(Engine(module.params["docker_host"]), request)
-    except (move.MoveError, ComposeError, EngineError) as problem:
-        module.fail_json(msg=f"{request.volume} is not moved: {problem}")
-    module.exit_json(changed=False, move=found)
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()

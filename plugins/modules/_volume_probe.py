@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -12,63 +11,52 @@ description:
   - A write test creates one temporary file and removes it, also in check mode.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  node:
-    description: The node's name in Swarm, which is returned as it is.
-    type: str
-    default: ''
-  volumes:
-    description: Names of Docker volumes.
-    type: list
-    elements: str
-    default: []
-  paths:
-    description: Absolute paths of the host.
-    type: list
-    elements: str
-    default: []
-  writes:
-    description: Mounts to try, each with C(place), C(read_only), and a C(path) or NFS C(options).
-    type: list
-    elements: dict
-    default: []
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
-RETURN = r"""
-volumes:
-  description: C(driver), C(options) without passwords and C(empty) by name; no keys if missing.
-    C(compose) has the running containers of Docker Compose that can write to it.
-    C(versions) has a server and its version for each version file of a database.
-  returned: success
-  type: dict
-paths:
-  description: C(empty), C(remote) and C(versions) by path; no keys if missing, and no entry if
-    unreadable.
-  returned: success
-  type: dict
-writes:
-  description: Why a place cannot be used, by place; an empty text if it can.
-  returned: success
-  type: dict
-"""
-
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from dataclasses import dataclass, field
 from functools import partial
-from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine, EngineError
+from ..module_utils.model.api import Api
 from ..module_utils.stackfile.mounts import Mount, masked
 from ..module_utils.volumes import folders, version_files
 
+calls = Calls()
 
-def inspect_volume(engine: Engine, name: str) -> dict[str, Any]:
-    """Return one entry of the result's `volumes`. Raises EngineError and OSError."""
+
+@dataclass(frozen=True)
+class WriteTest:
+    """A mount to try: a `path` on the shared storage, or else the `options` of an NFS volume."""
+
+    place: str
+    read_only: bool
+    path: str | None = None
+    options: Api = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Probed:
+    """A missing volume or path has an empty entry, and an unreadable path has none."""
+
+    node: str
+    volumes: dict[str, dict[str, object]]
+    paths: dict[str, dict[str, object]]
+    writes: dict[str, str]  # why each place cannot be used; empty if it can
+
+
+def inspect_volume(engine: Engine, name: str) -> dict[str, object]:
+    """`compose` has the running containers of Docker Compose that can write to the volume.
+
+    `versions` has a server and its version for each version file of a database.
+    """
     found = engine.find(f"/volumes/{name}")
     if not found:
         return {}
@@ -79,7 +67,7 @@ def inspect_volume(engine: Engine, name: str) -> dict[str, Any]:
     writers = [
         container["Names"][0].lstrip("/")
         for container in engine.get("/containers/json", filters=filters)
-        if any(one.get("Name") == name and one["RW"] for one in container["Mounts"])
+        if any(used.get("Name") == name and used["RW"] for used in container["Mounts"])
     ]
     return {
         "driver": mount.driver,
@@ -90,62 +78,57 @@ def inspect_volume(engine: Engine, name: str) -> dict[str, Any]:
     }
 
 
-def inspect_path(path: str) -> dict[str, Any]:
-    """Return one entry of the result's `paths`. Raises OSError."""
+def inspect_path(path: str) -> dict[str, object]:
+    """Raises OSError."""
     entry = folders.look(path)
     return {**entry, "versions": version_files.versions(path)} if entry else {}
 
 
-def try_writes(wanted: list[dict[str, Any]]) -> tuple[str, dict[str, str]]:
+def try_writes(wanted: Sequence[WriteTest]) -> tuple[str, dict[str, str]]:
     """Return (why the shared storage is not mounted, the result's `writes`).
 
     Volumes with their own server are tried side by side, so a dead one costs one timeout.
     """
-    shared = [one for one in wanted if "path" in one]
+    shared = [(test, test.path) for test in wanted if test.path is not None]
     with ThreadPoolExecutor(8) as pool:
         own = {
-            test["place"]: pool.submit(folders.try_nfs, test["options"], test["read_only"])
+            test.place: pool.submit(folders.try_nfs, test.options, test.read_only)
             for test in wanted
-            if "path" not in test
+            if test.path is None
         }
         dead = folders.why_unmounted() if shared else ""
         writes = {
-            test["place"]: dead or folders.try_shared(test["path"], test["read_only"])
-            for test in shared
+            test.place: dead or folders.try_shared(path, test.read_only) for test, path in shared
         }
         return dead, writes | {place: tried.result() for place, tried in own.items()}
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "node": {"type": "str", "default": ""},
-            "volumes": {"type": "list", "elements": "str", "default": []},
-            "paths": {"type": "list", "elements": "str", "default": []},
-            "writes": {"type": "list", "elements": "dict", "default": []},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
-    params = module.params
-    dead, writes = try_writes(params["writes"])
-    paths: dict[str, Any] = {}
-    for path in params["paths"]:
+@calls.add(
+    supports_check_mode=True,
+    errors=(EngineError, OSError),
+    failure="its volumes cannot be inspected: {error}",
+)
+def probe(
+    engine: Engine,
+    *,
+    node: str = "",
+    volumes: Sequence[str] = (),
+    paths: Sequence[str] = (),
+    writes: Sequence[WriteTest] = (),
+) -> Probed:
+    """`node` is the node's name in Swarm, which is only returned."""
+    dead, problems = try_writes(writes)
+    by_path = {}
+    for path in paths:
         if not (dead and Mount("bind", path, "").is_shared):
             with suppress(OSError):
-                paths[path] = folders.within(partial(inspect_path, path))
-    volumes: dict[str, Any] = {}
-    try:
-        engine = Engine(params["docker_host"])
-        # The engine locks a volume while it waits for its server.
-        for name in () if any(writes.values()) else params["volumes"]:
-            volumes[name] = inspect_volume(engine, name)
-    except (EngineError, OSError) as problem:
-        module.fail_json(msg=f"its volumes cannot be inspected: {problem}")
-    module.exit_json(
-        changed=False, node=params["node"], volumes=volumes, paths=paths, writes=writes
-    )
+                by_path[path] = folders.within(partial(inspect_path, path))
+    # The engine locks a volume while it waits for its server.
+    names = () if any(problems.values()) else volumes
+    return Probed(node, {name: inspect_volume(engine, name) for name in names}, by_path, problems)
 
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()

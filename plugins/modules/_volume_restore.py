@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -11,112 +10,14 @@ description:
   - The backup is first restored into a scratch volume, while the services run.
   - A local volume is then replaced by renaming. One on other storage is copied out, then in.
   - So is a host folder or file. System paths, sockets and devices are never written to.
-  - In check mode it reports a change for V(replaced), and reads no backup.
+  - A dry run reads no backup.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  state:
-    description:
-      - V(found) describes all volumes of the node.
-      - V(staged) fills the scratch volumes.
-      - V(replaced) moves the present data aside and the staged data in. No container may use it.
-      - V(returned) undoes V(replaced) for an upgrade, unless the new server has accepted a write.
-      - V(discarded) removes the scratch volumes and the tar files.
-      - V(filled) stages, replaces and discards each volume in turn, where no service has to stop.
-    type: str
-    choices: [found, staged, replaced, returned, discarded, filled]
-    required: true
-  volumes:
-    description: The volumes to restore on this node.
-    type: list
-    elements: dict
-    default: []
-    suboptions:
-      name:
-        description: The volume's name in Docker, or a path on the host.
-        type: str
-        required: true
-      source:
-        description: The ID of a snapshot, the name of an archive, or an import's fingerprint.
-        type: str
-        required: true
-      file:
-        description: Set for an archive. The data is then in C(NAME.tar) in O(folder).
-        type: str
-        default: ""
-      imported:
-        description: The volume or path that an import copies. Without C(file) it is on this node.
-        type: str
-      is_copy:
-        description: The snapshot is another stack's. An earlier volume C(aside) is deleted.
-        type: bool
-        default: false
-      upgrade:
-        description: The data is the running PostgreSQL's, for this NewVersion of upgrade.py.
-        type: dict
-      old:
-        description: The C(folder) in the volume and the C(version) of the data before an upgrade.
-        type: dict
-      aside:
-        description: The new volume that gets the present data.
-        type: str
-        required: true
-      create:
-        description: The engine's request that creates the volume, if this node lacks it.
-        type: dict
-      restored:
-        description: The time of its last restore. V(filled) skips it if there is a later one.
-        type: float
-  folder:
-    description: The folder with the tar files.
-    type: path
-    default: /var/lib/monsterstack-swarm-archive
-  program:
-    description: Set by the action plugin, to load dumps where the node may lack the program.
-    type: str
-    default: ""
-  passwords:
-    description: The result C(volumes) of _database_password. The restored databases get these.
-    type: str
-    default: ""
-  refresh:
-    description: With V(discarded), shared volumes whose cached folder entries are outdated.
-    type: list
-    elements: str
-    default: []
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
-
-RETURN = r"""
-volumes:
-  description:
-    - By name, when a container last C(used) it, the running C(containers) of no service that mount
-      it, and the C(source) and C(time) of the last restore under C(restored).
-    - A volume also has the time when it was C(created).
-    - Host paths are listed once they have been restored.
-  returned: with V(found)
-  type: dict
-binds:
-  description: The bind mounts of running containers of no service, with C(container), C(path) and
-    C(read_only).
-  returned: with V(found)
-  type: list
-  elements: dict
-node_id:
-  description: The node's ID. Its name in the swarm is C(hostname).
-  returned: with V(found)
-  type: str
-has_old_data:
-  description: Whether the volume has the data from before the upgrade.
-  returned: with V(returned)
-  type: bool
-network:
-  description: The source of each mounted network file system, by its mount point.
-  returned: with V(found)
-  type: dict
-"""
 
 import fcntl
 import json
@@ -126,7 +27,9 @@ import shutil
 import tarfile
 import tempfile
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -136,7 +39,9 @@ from ..module_utils.backup import archive_dumps, job_progress, node_program, usa
 from ..module_utils.backup.node_program import BackupError
 from ..module_utils.backup.tar_files import ArchiveError
 from ..module_utils.engine import commands, progress
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
+from ..module_utils.engine.calls import Calls, Changed
+from ..module_utils.engine.client import Engine, EngineError, epoch
+from ..module_utils.engine.signatures import Secret
 from ..module_utils.model.api import Api
 from ..module_utils.stackfile import mounts
 from ..module_utils.volumes import folders, import_source, postgres_writes, saved_copies
@@ -155,12 +60,43 @@ SCRATCH = ".restoring"  # the suffix of a scratch volume's name
 # These lie beside the data that is set aside. The first says that its copy is complete.
 WHOLE = "whole"
 EARLIER_MARK = "earlier-mark.json"
+TAR_FOLDER = Path("/var/lib/monsterstack-swarm-archive")
 MOUNTS = Path("/proc/self/mounts")
 # The arguments of find that match sockets, pipes and devices.
 SPECIAL = ("(", "-type", "s", "-o", "-type", "p", "-o", "-type", "b", "-o", "-type", "c", ")")
 
+calls = Calls()
+call = calls.add(supports_check_mode=True, errors=(BackupError, EngineError, OSError))
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """A volume to restore on this node."""
+
+    name: str  # in Docker, or a path on the host
+    source: str  # the ID of a snapshot, the name of an archive, or an import's fingerprint
+    aside: str  # the new volume that gets the present data
+    file: str = ""  # if set, the data is in NAME.tar in TAR_FOLDER
+    imported: str | None = None  # an import's volume or path; without `file` it is on this node
+    is_copy: bool = False  # the snapshot is another stack's; an earlier volume `aside` is deleted
+    upgrade: Api | None = None  # a NewVersion of upgrade.py, for the running PostgreSQL's data
+    old: Api | None = None  # the `folder` in the volume and the `version` before an upgrade
+    create: Api | None = None  # the engine's request for the volume, if this node lacks it
+    restored: float | None = None  # the time of its last restore; `fill` yields to a later one
+
+
+@dataclass(frozen=True)
+class Returned:
+    changed: bool
+    has_old_data: bool
+
 
 def found(engine: Engine) -> dict[str, Any]:
+    """Describe the `volumes`, and the host paths that have been restored.
+
+    `used` is when a container last used one, and `containers` are its running users that belong
+    to no service. `network` has the source of each network file system by its mount point.
+    """
     containers = engine.get("/containers/json", all="true")
     volumes = {}
     for volume in engine.get("/volumes")["Volumes"] or ():
@@ -246,22 +182,22 @@ def remove_scratch(engine: Engine, name: str) -> None:
         engine.delete(f"/volumes/{scratch_of(name)}")
 
 
-def stage(engine: Engine, wanted: Api, tar_folder: Path, program: str = "") -> None:
+def stage_volume(engine: Engine, wanted: Wanted, program: str, passwords: Api | None) -> None:
     """Fetch a volume's backup into the folder `root` of its scratch volume."""
-    name = wanted["name"]
-    if not (name.startswith("/") or engine.find(f"/volumes/{name}") or wanted["create"]):
+    name = wanted.name
+    if not (name.startswith("/") or engine.find(f"/volumes/{name}") or wanted.create):
         raise BackupError("this node lacks the volume. Start its service once: start.yml.")
     remove_scratch(engine, name)
     scratch = Path(engine.post("/volumes/create", {"Name": scratch_of(name)})["Mountpoint"])
     path = host_path(name, scratch) if name.startswith("/") else None
     root, fetched = scratch / "root", scratch / "fetched"
     fetched.mkdir()
-    if wanted.get("imported") and wanted["file"]:
-        import_source.unpack(tar_folder / f"{name}.tar", root)
-    elif wanted.get("imported"):
-        import_source.copy(engine, wanted["imported"], wanted["source"], root)
-    elif wanted["file"]:
-        file = tar_folder / f"{name}.tar"
+    if wanted.imported and wanted.file:
+        import_source.unpack(TAR_FOLDER / f"{name}.tar", root)
+    elif wanted.imported:
+        import_source.copy(engine, wanted.imported, wanted.source, root)
+    elif wanted.file:
+        file = TAR_FOLDER / f"{name}.tar"
         need_space(file.stat().st_size, scratch, "the restored data")
         archive_dumps.unpack(program, name, file, fetched)
         fetched.rename(root)
@@ -270,38 +206,38 @@ def stage(engine: Engine, wanted: Api, tar_folder: Path, program: str = "") -> N
         for note in notes:
             progress.event(f"{name}: {note}")
         Path(path_of_data).rename(root)
-    if wanted.get("passwords"):
-        set_passwords(wanted, root, program)
+    if passwords:
+        set_passwords(name, passwords, root, program)
     command("sync", "-f", str(root))
     if path:
         check_target(root, path)
         return
-    volume = engine.find(f"/volumes/{name}") or engine.post("/volumes/create", wanted["create"])
+    volume = engine.find(f"/volumes/{name}") or engine.post("/volumes/create", wanted.create)
     if not is_plain(volume):
         with opened(volume) as folder:
             check_target(root, host_path(str(folder), scratch) if bound_folder(volume) else folder)
 
 
-def set_passwords(wanted: Api, root: Path, program: str) -> None:
+def set_passwords(name: str, passwords: Api, root: Path, program: str) -> None:
     """Give a restored database its service's passwords. A failure does not stop the restore."""
-    request = json.dumps({**wanted["passwords"], "root": str(root)})
+    request = json.dumps({**passwords, "root": str(root)})
     try:
         archive_dumps.run_zipped(program, "passwords", text=request)
     except ArchiveError as error:
-        progress.event(f"{wanted['name']}: the database keeps its backup's passwords: {error}")
+        progress.event(f"{name}: the database keeps its backup's passwords: {error}")
 
 
-def fetch(engine: Engine, wanted: Api, folder: Path, program: str) -> str:
+def fetch(engine: Engine, wanted: Wanted, folder: Path, program: str) -> str:
     """Let the backup program write the new data below `folder`, and return its output."""
-    name, source = wanted["name"], wanted["source"]
-    if upgrade := wanted.get("upgrade"):
+    name, source = wanted.name, wanted.source
+    if upgrade := wanted.upgrade:
         with opened(engine.get(f"/volumes/{name}")) as present:
             arguments = name, str(present), str(folder), json.dumps(upgrade)
             return archive_dumps.run_zipped(program, "upgrade", *arguments)
-    if not wanted.get("is_copy"):
+    if not wanted.is_copy:
         return node_program.program("fetch", source, str(folder))
-    if engine.find(f"/volumes/{wanted['aside']}"):
-        engine.delete(f"/volumes/{wanted['aside']}")
+    if engine.find(f"/volumes/{wanted.aside}"):
+        engine.delete(f"/volumes/{wanted.aside}")
     return archive_dumps.run_zipped(program, "fetch", source, str(folder), name)
 
 
@@ -384,8 +320,8 @@ def users_of(engine: Engine, name: str) -> list[str]:
     return [b["container"] for b in bound if mounts.is_affected(b["path"], b["read_only"], name)]
 
 
-def replace(engine: Engine, wanted: Api) -> None:
-    name = wanted["name"]
+def replace_volume(engine: Engine, wanted: Wanted) -> None:
+    name = wanted.name
     if users := users_of(engine, name):
         raise BackupError(f"{users[0]} still uses it, so it is unchanged.")
     root = Path(engine.get(f"/volumes/{scratch_of(name)}")["Mountpoint"]) / "root"
@@ -396,13 +332,14 @@ def replace(engine: Engine, wanted: Api) -> None:
         volume = engine.get(f"/volumes/{name}")
         data = Path(volume["Mountpoint"])
         mark = data.parent / MARK
-    aside = Path(engine.post("/volumes/create", {"Name": wanted["aside"]})["Mountpoint"])
+    aside = Path(engine.post("/volumes/create", {"Name": wanted.aside})["Mountpoint"])
     if any(aside.iterdir()):
-        raise BackupError(f"{wanted['aside']} holds data already, so it is unchanged.")
+        raise BackupError(f"{wanted.aside} holds data already, so it is unchanged.")
     unfinished = node_program.state_file("restoring", name)  # no backup is taken of half a restore
     for file in (unfinished, mark):
         file.parent.mkdir(parents=True, exist_ok=True)
-    writes = postgres_writes.fingerprint(new_folder(root, wanted)) if wanted.get("upgrade") else ""
+    upgrade = wanted.upgrade
+    writes = postgres_writes.fingerprint(new_folder(root, upgrade)) if upgrade else ""
     if writes and mark.exists():
         shutil.copy(mark, aside.parent / EARLIER_MARK)
     unfinished.touch()
@@ -416,41 +353,42 @@ def replace(engine: Engine, wanted: Api) -> None:
     else:
         with opened(volume) as folder:
             exchange(root, folder, aside, aside.parent / WHOLE)
-    restored = {"name": name, "source": wanted["source"], "time": time.time()}
+    restored = {"name": name, "source": wanted.source, "time": time.time()}
     restored |= {"writes": writes} if writes else {}
-    mark.write_text(json.dumps({**restored, "is_copy": wanted.get("is_copy", False)}))
+    mark.write_text(json.dumps({**restored, "is_copy": wanted.is_copy}))
     unfinished.unlink()
     command("sync", "-f", str(mark))
     is_saved_copy = volume and saved_copies.LABEL in (volume.get("Labels") or {})
-    if (wanted.get("imported") or is_saved_copy) and not any(aside.iterdir()):
-        engine.delete(f"/volumes/{wanted['aside']}")
+    if (wanted.imported or is_saved_copy) and not any(aside.iterdir()):
+        engine.delete(f"/volumes/{wanted.aside}")
 
 
-def new_folder(root: Path, wanted: Api) -> Path:
+def new_folder(root: Path, upgrade: Api) -> Path:
     """Return the data directory of an upgrade's new server, in a copy of its volume."""
-    return Path(root, os.path.relpath(wanted["upgrade"]["data"], wanted["upgrade"]["target"]))
+    return Path(root, os.path.relpath(upgrade["data"], upgrade["target"]))
 
 
-def is_unwritten(wanted: Api, root: Path, mark: Path) -> bool:
+def is_unwritten(wanted: Wanted, root: Path, mark: Path) -> bool:
     """Return whether an upgrade's new data is known to be as it was moved in."""
-    data, new = new_folder(root, wanted), wanted["upgrade"]
+    new = wanted.upgrade or {}
+    data = new_folder(root, new)
     staged = json.loads(mark.read_text("utf-8")).get("writes") if mark.exists() else None
     if staged and data.exists() and not postgres_writes.is_shut_down(data):
         user = f"--user={data.stat().st_uid}:{data.stat().st_gid}"
-        container = (user, "--network=none", f"--volume={wanted['name']}:{new['target']}")
+        container = (user, "--network=none", f"--volume={wanted.name}:{new['target']}")
         server = ("--entrypoint=postgres", new["image"], "--single", "-D", new["data"])
         commands.run(["docker", "run", "--rm", *container, *server, *postgres_writes.RECOVERY])
     return bool(staged) and postgres_writes.fingerprint(data) == staged
 
 
-def take_back(engine: Engine, wanted: Api) -> None:
+def take_back_volume(engine: Engine, wanted: Wanted) -> None:
     """Give a volume its data from before an upgrade, unless that would discard a write.
 
     An interruption of the upgrade's exchange, or of this function, loses nothing.
     """
-    name = wanted["name"]
+    name = wanted.name
     remove_scratch(engine, name)  # the interrupted run may still be waiting to move it in
-    if not (found_aside := engine.find(f"/volumes/{wanted['aside']}")):
+    if not (found_aside := engine.find(f"/volumes/{wanted.aside}")):
         return
     if users := users_of(engine, name):
         raise BackupError(f"{users[0]} still uses it, so it is unchanged.")
@@ -477,131 +415,150 @@ def take_back(engine: Engine, wanted: Api) -> None:
         shutil.copy(earlier, mark)
     unfinished.unlink(missing_ok=True)
     command("sync", "-f", str(data))
-    engine.delete(f"/volumes/{wanted['aside']}")
+    engine.delete(f"/volumes/{wanted.aside}")
 
 
-def has_old_data(engine: Engine, wanted: Api) -> bool:
-    with opened(engine.get(f"/volumes/{wanted['name']}")) as root:
-        file = root / wanted["old"]["folder"] / "PG_VERSION"
-        return bool(file.is_file() and file.read_text("ascii").strip() == wanted["old"]["version"])
+def has_old_data(engine: Engine, wanted: Wanted) -> bool:
+    old = wanted.old or {}
+    with opened(engine.get(f"/volumes/{wanted.name}")) as root:
+        file = root / old["folder"] / "PG_VERSION"
+        return bool(file.is_file() and file.read_text("ascii").strip() == old["version"])
 
 
-def fill(engine: Engine, wanted: Api, tar_folder: Path, program: str = "") -> None:
+def fill_volume(engine: Engine, wanted: Wanted, program: str, passwords: Api | None) -> None:
     """Stage and replace a volume, unless another stack that mounts it has just done so."""
-    name = wanted["name"]
+    name = wanted.name
     with node_program.LOCK.with_suffix(".fill").open("w") as turn:
         fcntl.flock(turn, fcntl.LOCK_EX)
         last = found(engine)["volumes"].get(name, {}).get("restored") or {"time": 0}
-        if wanted["restored"] is not None and last["time"] > wanted["restored"]:
+        if wanted.restored is not None and last["time"] > wanted.restored:
             return
         try:
-            stage(engine, wanted, tar_folder, program)
-            alone(replace, engine, wanted)
+            stage_volume(engine, wanted, program, passwords)
+            alone(replace_volume, engine, wanted)
         finally:
             remove_scratch(engine, name)
-        aside = engine.find(f"/volumes/{wanted['aside']}")
+        aside = engine.find(f"/volumes/{wanted.aside}")
         if aside and folders.is_empty(aside["Mountpoint"]):
-            engine.delete(f"/volumes/{wanted['aside']}")
+            engine.delete(f"/volumes/{wanted.aside}")
 
 
-def alone(change: Callable[[Engine, Api], None], engine: Engine, wanted: Api) -> None:
+def alone(change: Callable[[Engine, Wanted], None], engine: Engine, wanted: Wanted) -> None:
     """Change a volume's data while no backup runs."""
     with node_program.LOCK.open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         change(engine, wanted)
 
 
-def run(module: AnsibleModule, engine: Engine) -> dict[str, Any]:
-    state, volumes = module.params["state"], module.params["volumes"]
-    folder = Path(module.params["folder"])
-    if state == "found":
-        info = engine.get("/info")
-        node = {"node_id": info["Swarm"]["NodeID"], "hostname": info.get("Name", "")}
-        return {"changed": False, **node, **found(engine)}
-    passwords = json.loads(module.params["passwords"] or "{}")
-    volumes = [{**one, "passwords": passwords.get(one["name"])} for one in volumes]
-    for wanted in [] if module.check_mode else volumes:
-        try:
-            if state == "staged":
-                what = wanted["imported"] or f"the backup of {wanted['name']}"
-                progress.event(
-                    f"copying {wanted['name']}" if wanted.get("upgrade") else f"fetching {what}"
-                )
-                with job_progress.following(is_child=True):
-                    stage(engine, wanted, folder, module.params["program"])
-            elif state == "replaced":
-                progress.event(f"moving the new data into {wanted['name']}")
-                alone(replace, engine, wanted)
-            elif state == "returned":
-                alone(take_back, engine, wanted)
-            elif state == "filled":
-                progress.event(f"restoring {wanted['name']}")
-                fill(engine, wanted, folder, module.params["program"])
-            else:
-                remove_scratch(engine, wanted["name"])
-                if wanted["file"]:
-                    (folder / f"{wanted['name']}.tar").unlink(missing_ok=True)
-        except (ArchiveError, BackupError, EngineError, OSError, tarfile.TarError) as error:
-            after = {
-                "staged": " No data was changed.",
-                "replaced": " Its services are stopped until you run this again. Data that was "
-                f"moved is in the volume {wanted['aside']}.",
-            }
-            text = f"{wanted['name']}: {str(error).rstrip('.')}.{after.get(state, '')}"
-            raise BackupError(text) from error
-    for name in module.params["refresh"]:
-        # NFS checks a cached folder against the server when it is opened.
-        if (
-            shared := name
-            if name.startswith("/")
-            else bound_folder(engine.find(f"/volumes/{name}") or {})
-        ):
-            commands.run(["timeout", "-s", "KILL", STORAGE_SECONDS, "ls", shared])
-    if state == "returned":
-        is_old = module.check_mode or all(has_old_data(engine, one) for one in volumes)
-        return {"changed": True, "has_old_data": is_old}
-    return {"changed": state in ("replaced", "filled") and bool(volumes)}
+def engine_of(module: AnsibleModule) -> Engine:
+    """Removing a scratch volume takes as long as its files need."""
+    return Engine(module.params["docker_host"], timeout=600)
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "state": {
-                "type": "str",
-                "choices": ["found", "staged", "replaced", "returned", "discarded", "filled"],
-                "required": True,
-            },
-            "volumes": {
-                "type": "list",
-                "elements": "dict",
-                "default": [],
-                "options": {
-                    "name": {"type": "str", "required": True},
-                    "source": {"type": "str", "required": True},
-                    "file": {"type": "str", "default": ""},
-                    "imported": {"type": "str"},
-                    "is_copy": {"type": "bool", "default": False},
-                    "upgrade": {"type": "dict"},
-                    "old": {"type": "dict"},
-                    "aside": {"type": "str", "required": True},
-                    "create": {"type": "dict"},
-                    "restored": {"type": "float"},
-                },
-            },
-            "folder": {"type": "path", "default": "/var/lib/monsterstack-swarm-archive"},
-            "program": {"type": "str", "default": "", "no_log": True},
-            "passwords": {"type": "str", "default": "", "no_log": True},
-            "refresh": {"type": "list", "elements": "str", "default": []},
-            **ENGINE_OPTIONS,
-        },
-        supports_check_mode=True,
-    )
+@contextmanager
+def naming(wanted: Wanted, consequence: str = "") -> Iterator[None]:
+    """Put the volume's name before a failure's cause, and the consequence after it."""
     try:
-        # Removing a scratch volume takes as long as its files need.
-        module.exit_json(**run(module, Engine(module.params["docker_host"], timeout=600)))
-    except (BackupError, EngineError, OSError) as error:
-        module.fail_json(msg=str(error))
+        yield
+    except (ArchiveError, BackupError, EngineError, OSError, tarfile.TarError) as error:
+        raise BackupError(f"{wanted.name}: {str(error).rstrip('.')}.{consequence}") from error
 
+
+@call
+def find(module: AnsibleModule) -> Mapping[str, object]:
+    engine = engine_of(module)
+    info = engine.get("/info")
+    return {"node_id": info["Swarm"]["NodeID"], "hostname": info.get("Name", ""), **found(engine)}
+
+
+@call
+def stage(
+    module: AnsibleModule,
+    *,
+    volumes: Sequence[Wanted],
+    passwords: Secret[str] = "",
+    program: Secret[str] = "",
+) -> None:
+    """Fill the scratch volumes.
+
+    Restored databases get the `passwords`: the result `volumes` of _database_password. The action
+    passes the `program`, to load dumps on a node that may lack it.
+    """
+    engine, by_volume = engine_of(module), json.loads(passwords or "{}")
+    for wanted in () if module.check_mode else volumes:
+        with naming(wanted, " No data was changed."):
+            what = wanted.imported or f"the backup of {wanted.name}"
+            progress.event(f"copying {wanted.name}" if wanted.upgrade else f"fetching {what}")
+            with job_progress.following(is_child=True):
+                stage_volume(engine, wanted, program, by_volume.get(wanted.name))
+
+
+@call
+def replace(module: AnsibleModule, *, volumes: Sequence[Wanted]) -> Changed:
+    """Move the present data aside and the staged data in. No container may use it."""
+    engine = engine_of(module)
+    for wanted in () if module.check_mode else volumes:
+        consequence = (
+            " Its services are stopped until you run this again. Data that was moved is in the "
+            f"volume {wanted.aside}."
+        )
+        with naming(wanted, consequence):
+            progress.event(f"moving the new data into {wanted.name}")
+            alone(replace_volume, engine, wanted)
+    return Changed(bool(volumes))
+
+
+@call
+def take_back(module: AnsibleModule, *, volumes: Sequence[Wanted]) -> Returned:
+    """Undo `replace` for an upgrade, unless the new server has accepted a write."""
+    engine = engine_of(module)
+    if module.check_mode:
+        return Returned(True, True)
+    for wanted in volumes:
+        with naming(wanted):
+            alone(take_back_volume, engine, wanted)
+    return Returned(True, all(has_old_data(engine, wanted) for wanted in volumes))
+
+
+@call
+def fill(
+    module: AnsibleModule,
+    *,
+    volumes: Sequence[Wanted],
+    passwords: Secret[str] = "",
+    program: Secret[str] = "",
+) -> Changed:
+    """Stage, replace and discard each volume in turn, where no service has to stop."""
+    engine, by_volume = engine_of(module), json.loads(passwords or "{}")
+    for wanted in () if module.check_mode else volumes:
+        with naming(wanted):
+            progress.event(f"restoring {wanted.name}")
+            fill_volume(engine, wanted, program, by_volume.get(wanted.name))
+    return Changed(bool(volumes))
+
+
+@call
+def discard(
+    module: AnsibleModule, *, volumes: Sequence[Wanted] = (), refresh: Sequence[str] = ()
+) -> None:
+    """Remove the scratch volumes and the tar files.
+
+    `refresh` has the shared volumes whose cached folder entries are outdated.
+    """
+    engine = engine_of(module)
+    for wanted in () if module.check_mode else volumes:
+        with naming(wanted):
+            remove_scratch(engine, wanted.name)
+            if wanted.file:
+                (TAR_FOLDER / f"{wanted.name}.tar").unlink(missing_ok=True)
+    for name in refresh:
+        is_path = name.startswith("/")
+        if shared := name if is_path else bound_folder(engine.find(f"/volumes/{name}") or {}):
+            # NFS checks a cached folder against the server when it is opened.
+            commands.run(["timeout", "-s", "KILL", STORAGE_SECONDS, "ls", shared])
+
+
+main = calls.serve
 
 if __name__ == "__main__":
     main()
