@@ -48,17 +48,19 @@
 
     - name: Back production up
       monsterstack.swarm._volume_backup:
-        command: stack
-        stack: "{{ __original }}"
+        call: back_up_stack
+        arguments:
+          stack: "{{ __original }}"
       when: snapshot | default('') == 'now'
 
     - name: Find each node's volumes
       monsterstack.swarm._volume_restore:
-        state: found
+        call: find
       register: __found
 
     - name: List the snapshots, and the services that mount volumes
       monsterstack.swarm._volume_backup_info:
+        call: read
       register: __listed
       delegate_to: "{{ preflight_plan.primary }}"
       run_once: true
@@ -70,28 +72,19 @@
       when: __keys | length > 0
 
     - name: Decide what is loaded where
-      ansible.builtin.set_fact:
-        __plan: "{{ __origin | monsterstack.swarm._load_plan(__request, __listed.volumes,
-          dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'preflight_host'))),
-          dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, '__found'))), __listed.snapshots) }}"
-      run_once: true
-      vars:
-        __origin:
-          stack: "{{ __original }}"
-          keys: "{{ __keys }}"
-          existing: "{{ ansible_play_hosts | map('extract', hostvars, '__postgres') | map(attribute='status.database_names', default=[])
-            | select | flatten | unique | list }}"
-        __request:
+      monsterstack.swarm._controller:
+        call: volume_load.plan
+        arguments:
           stack: "{{ __stack }}"
-          stamp: "{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}"
+          original: "{{ __original }}"
+          keys: "{{ __keys }}"
           volume: "{{ volume | default('') | string }}"
-          snapshot: "{{ snapshot | default('') | string }}"
           again: "{{ again | default(false) | bool }}"
-          from_cluster: "{{ from_cluster | default('') | string }}"
-          founded: "{{ __listed.founded }}"
-          cluster: "{{ __listed.cluster | default('') }}"
-          joined: "{{ __listed.joined | default(0) }}"
-          active: "{{ __listed.active[__stack] | default({}) }}"
+          choice:
+            snapshot: "{{ snapshot | default('') | string }}"
+            from_cluster: "{{ from_cluster | default('') | string }}"
+      register: __plan
+      run_once: true
 
     - name: Print the plan
       monsterstack.swarm.say:
@@ -118,9 +111,10 @@
       always:
         - name: Remove the scratch volumes
           monsterstack.swarm._volume_restore:
-            state: discarded
-            volumes: "{{ __own }}"
-            refresh: "{{ __plan.remote }}"
+            call: discard
+            arguments:
+              volumes: "{{ __own }}"
+              refresh: "{{ __plan.remote }}"
           when: __own | length > 0 or __plan.remote | length > 0
 
     - name: Start the services
