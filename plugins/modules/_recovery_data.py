@@ -7,50 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _recovery_data
 short_description: "[PRIVATE] Inspect and prepare a node's volumes for a recovery"
-description:
-  - A dump is loaded with the image of its service. The backup program finds that through the
-    service's container, so this module creates one that never starts.
+description: Runs on any node.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  state:
-    description:
-      - V(found) returns C(seen) for the O(volumes) that may be here, and the state of C(postgres).
-      - V(described) creates the containers.
-      - V(cleaned) removes them.
-      - V(vacated) waits until the containers of the O(stacks) are gone.
-      - V(discarded) then deletes their local volumes that were created since O(since).
-    type: str
-    choices: [found, described, cleaned, vacated, discarded]
-    required: true
-  volumes:
-    description: The volumes, as C(module_utils/recovery/data.py) has them.
-    type: list
-    elements: dict
-    default: []
-  stacks:
-    description: The stacks. By default all but the registry.
-    type: list
-    elements: str
-    default: []
-  loaders:
-    description:
-      - By service, the part of its C(ContainerSpec) that a load needs, as JSON.
-      - Of a dictionary, Ansible would mask each value in all later output, such as C(volume).
-    type: str
-  logins:
-    description: The C(username) and C(password) of each registry's C(address).
-    type: list
-    elements: dict
-    default: []
-    suboptions:
-      address: {description: The registry., type: str, required: true}
-      username: {description: The user., type: str, required: true}
-      password: {description: The password., type: str, required: true}
-  since:
-    description: When the recovery began.
-    type: float
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -58,10 +19,9 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 import json
 import os
 from collections.abc import Collection, Sequence
-from dataclasses import asdict
+from dataclasses import asdict, dataclass
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -69,10 +29,12 @@ from ..module_utils.backup import node_program
 from ..module_utils.backup.node_program import BackupError
 from ..module_utils.backup.restores import is_path
 from ..module_utils.credential.plan import REGISTRY
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError, epoch
+from ..module_utils.engine.calls import Calls, Changed
+from ..module_utils.engine.client import Engine, EngineError, epoch
 from ..module_utils.engine.host import STACK_LABEL
-from ..module_utils.engine.pulls import LOGINS_OPTION, pull_image
+from ..module_utils.engine.pulls import pull_image
 from ..module_utils.engine.recovery_record import PLACEHOLDER
+from ..module_utils.engine.signatures import Secret
 from ..module_utils.engine.waiting import wait_until
 from ..module_utils.model.api import Api
 from ..module_utils.postgres import creation as postgres
@@ -84,6 +46,95 @@ from ..module_utils.volumes.data_folders import MARK, bound_folder, is_plain, op
 
 SERVICE = "com.docker.swarm.service.name"
 STOP_SECONDS = 600
+ERRORS = (BackupError, EngineError, OSError)
+
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class Login:
+    address: str
+    username: str
+    password: Secret[str]
+
+
+@dataclass(frozen=True)
+class Found:
+    seen: dict[str, Seen]  # by volume
+    postgres: Member | None
+
+
+@calls.add(errors=ERRORS, failure="the volumes cannot be found: {error}")
+def find(module: AnsibleModule, *, volumes: Sequence[Volume] = ()) -> Found:
+    engine = patient_engine(module)
+    seen = {volume.name: inspect(engine, volume) for volume in on_this_node(engine, volumes)}
+    return Found(seen, postgres_member(engine))
+
+
+@calls.add(errors=ERRORS, failure="the volumes cannot be described: {error}")
+def describe(
+    module: AnsibleModule,
+    *,
+    volumes: Sequence[Volume],
+    loaders: Secret[str],
+    logins: Sequence[Login] = (),
+) -> Changed:
+    """Create containers that never start, in which the backup program finds a dump's image.
+
+    `loaders` has the part of each service's ContainerSpec that a load needs. It is JSON, because
+    Ansible would mask each value of a dictionary in all later output, such as `volume`.
+    """
+    engine = patient_engine(module)
+    dumps = dumps_on_this_node(engine, volumes)
+    if dumps:
+        remove_containers(engine, dict(dumps))
+    for service, name in dumps:
+        create_container(engine, service, json.loads(loaders)[service], name, logins)
+    return Changed(bool(dumps))
+
+
+@calls.add(errors=ERRORS, failure="the volumes cannot be cleaned: {error}")
+def clean(module: AnsibleModule, *, volumes: Sequence[Volume]) -> Changed:
+    """Remove the containers of `describe`."""
+    engine = patient_engine(module)
+    dumps = dumps_on_this_node(engine, volumes)
+    return Changed(bool(dumps) and remove_containers(engine, dict(dumps)))
+
+
+@calls.add(errors=ERRORS, failure="the volumes cannot be vacated: {error}")
+def vacate(module: AnsibleModule, *, stacks: Sequence[str]) -> None:
+    wait_until_vacant(patient_engine(module), stacks)
+
+
+@calls.add(errors=ERRORS, failure="the volumes cannot be discarded: {error}")
+def discard(module: AnsibleModule, *, since: float, stacks: Sequence[str] = ()) -> Changed:
+    """Delete the local volumes created `since` then, by default of all stacks but the registry."""
+    engine = patient_engine(module)
+    remove_containers(engine)
+    wait_until_vacant(engine, stacks)
+    for volume in engine.get("/volumes")["Volumes"] or ():
+        # The saved copies of a rehearsal have what its tasks wrote.
+        is_copy = not stacks and saved_copies.LABEL in (volume.get("Labels") or {})
+        is_new = is_plain(volume) and epoch(volume["CreatedAt"]) >= since
+        if is_new and (is_copy or is_of(volume, stacks)):
+            engine.delete(f"/volumes/{volume['Name']}")
+    return Changed(True)
+
+
+def patient_engine(module: AnsibleModule) -> Engine:
+    """A pull may stall, and deleting a volume takes as long as its files need."""
+    return Engine(module.params["docker_host"], timeout=600)
+
+
+def on_this_node(engine: Engine, volumes: Sequence[Volume]) -> list[Volume]:
+    node = engine.get("/info")["Swarm"]["NodeID"]
+    return [volume for volume in volumes if node in volume.nodes]
+
+
+def dumps_on_this_node(engine: Engine, volumes: Sequence[Volume]) -> list[tuple[str, str]]:
+    """Return pairs of a service and its volume."""
+    own = on_this_node(engine, volumes)
+    return [(service, volume.name) for volume in own for service in volume.services]
 
 
 def has_data(path: Path) -> bool:
@@ -91,7 +142,9 @@ def has_data(path: Path) -> bool:
     if not path.is_dir():
         return path.exists() and path.stat().st_size > 0
     with os.scandir(path) as entries:
-        return any(not one.is_dir(follow_symlinks=False) or has_data(Path(one)) for one in entries)
+        return any(
+            not entry.is_dir(follow_symlinks=False) or has_data(Path(entry)) for entry in entries
+        )
 
 
 def inspect(engine: Engine, volume: Volume) -> Seen:
@@ -119,18 +172,20 @@ def inspect(engine: Engine, volume: Volume) -> Seen:
     )
 
 
-def postgres_state(engine: Engine) -> dict[str, Any] | None:
+def postgres_member(engine: Engine) -> Member | None:
     if not (volume := engine.find(f"/volumes/{postgres.VOLUME}")):
         return None
     data = Path(volume["Mountpoint"], "postgres")
-    return asdict(Member.read(data, epoch(volume.get("CreatedAt", ""))))
+    return Member.read(data, epoch(volume.get("CreatedAt", "")))
 
 
-def describe(engine: Engine, service: str, spec: Api, name: str, logins: Sequence[Api]) -> None:
+def create_container(
+    engine: Engine, service: str, spec: Api, name: str, logins: Sequence[Login]
+) -> None:
     """Create a container of the service with only that mount, and leave the mount empty."""
     if not engine.find(f"/images/{spec['Image']}/json"):
-        pull_image(engine, spec["Image"], logins)
-    own = [one for one in spec["Mounts"] if mounts.normal(one.get("Source", "")) == name]
+        pull_image(engine, spec["Image"], [asdict(login) for login in logins])
+    own = [mount for mount in spec["Mounts"] if mounts.normal(mount.get("Source", "")) == name]
     body = {
         "Image": spec["Image"],
         "Entrypoint": spec.get("Command"),
@@ -141,11 +196,11 @@ def describe(engine: Engine, service: str, spec: Api, name: str, logins: Sequenc
         "HostConfig": {
             "NetworkMode": "none",
             # Unlike a mount, a bind takes a folder that does not exist yet.
-            "Binds": [f"{name}:{one['Target']}" for one in own if one["Type"] == "bind"],
+            "Binds": [f"{name}:{mount['Target']}" for mount in own if mount["Type"] == "bind"],
             "Mounts": [
-                {**one, "VolumeOptions": {**one.get("VolumeOptions", {}), "NoCopy": True}}
-                for one in own
-                if one["Type"] == "volume"
+                {**mount, "VolumeOptions": {**mount.get("VolumeOptions", {}), "NoCopy": True}}
+                for mount in own
+                if mount["Type"] == "volume"
             ],
         },
     }
@@ -166,7 +221,7 @@ def is_of(item: Api, stacks: Collection[str]) -> bool:
     return stack in stacks if stacks else stack != REGISTRY
 
 
-def vacate(engine: Engine, stacks: Collection[str]) -> None:
+def wait_until_vacant(engine: Engine, stacks: Collection[str]) -> None:
     def is_vacant() -> bool:
         listed = engine.get("/containers/json", all="true")
         return not any(is_of(container, stacks) for container in listed)
@@ -175,59 +230,7 @@ def vacate(engine: Engine, stacks: Collection[str]) -> None:
         raise BackupError(f"the removed services still have containers after {STOP_SECONDS} s")
 
 
-def discard(engine: Engine, stacks: Collection[str], since: float) -> None:
-    remove_containers(engine)
-    vacate(engine, stacks)
-    for volume in engine.get("/volumes")["Volumes"] or ():
-        # The saved copies of a rehearsal have what its tasks wrote.
-        is_copy = not stacks and saved_copies.LABEL in (volume.get("Labels") or {})
-        is_new = is_plain(volume) and epoch(volume["CreatedAt"]) >= since
-        if is_new and (is_copy or is_of(volume, stacks)):
-            engine.delete(f"/volumes/{volume['Name']}")
-
-
-def run(engine: Engine, params: dict[str, Any]) -> dict[str, Any]:
-    state = params["state"]
-    if state == "vacated":
-        vacate(engine, params["stacks"])
-        return {"changed": False}
-    if state == "discarded":
-        discard(engine, params["stacks"], params["since"])
-        return {"changed": True}
-    node = engine.get("/info")["Swarm"]["NodeID"]
-    volumes = [Volume(**entry) for entry in params["volumes"] if node in entry["nodes"]]
-    if state == "found":
-        seen = {volume.name: asdict(inspect(engine, volume)) for volume in volumes}
-        return {"changed": False, "seen": seen, "postgres": postgres_state(engine)}
-    dumps = [(service, volume.name) for volume in volumes for service in volume.services]
-    removed = bool(dumps) and remove_containers(engine, dict(dumps))
-    if state == "cleaned":
-        return {"changed": removed}
-    for service, name in dumps:
-        describe(engine, service, json.loads(params["loaders"])[service], name, params["logins"])
-    return {"changed": bool(dumps)}
-
-
-def main() -> None:
-    states = ["found", "described", "cleaned", "vacated", "discarded"]
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "choices": states, "required": True},
-            "volumes": {"type": "list", "elements": "dict", "default": []},
-            "stacks": {"type": "list", "elements": "str", "default": []},
-            "loaders": {"type": "str", "no_log": True},
-            "logins": LOGINS_OPTION,
-            "since": {"type": "float"},
-            **ENGINE_OPTIONS,
-        },
-        required_if=[("state", "described", ["loaders"]), ("state", "discarded", ["since"])],
-    )
-    try:
-        # A pull may stall, and deleting a volume takes as long as its files need.
-        module.exit_json(**run(Engine(module.params["docker_host"], timeout=600), module.params))
-    except (BackupError, EngineError, OSError) as error:
-        module.fail_json(msg=f"the volumes cannot be {module.params['state']}: {error}")
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()

@@ -7,31 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _rehearsal_return
 short_description: "[PRIVATE] Try production's images in an instance, and return to its own"
-description:
-  - Runs on a manager. Returns the C(rehearsal) for result.json, and the lines of its C(result).
+description: Runs on a manager.
 extends_documentation_fragment:
   - monsterstack.swarm.private
+  - monsterstack.swarm.calls
   - monsterstack.swarm.engine
-options:
-  stack:
-    description: The instance.
-    type: str
-    required: true
-  original:
-    description: The stack whose images are tried.
-    type: str
-    required: true
-  seconds:
-    description: The duration of each job and service in the instance's release.
-    type: dict
-    required: true
-  smoke:
-    description: The options of C(_http_smoke), with the addresses that this host reaches.
-    type: dict
-    default: {}
-  lock_owner:
-    description: The run whose locks are renewed meanwhile. Filled in by the action plugin.
-    type: dict
 """
 
 EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
@@ -39,11 +19,9 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 import time
 from collections.abc import Callable, Mapping
 from contextlib import closing
-from dataclasses import asdict, replace
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
-
-from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.diagnostics import rehearsal
 from ..module_utils.diagnostics.rehearsal import Rehearsal
@@ -51,8 +29,10 @@ from ..module_utils.diagnostics.rehearsal_smoke import SmokeTests
 from ..module_utils.edge.route_requests import Client
 from ..module_utils.edge.route_site import Site
 from ..module_utils.engine import progress
-from ..module_utils.engine.client import ENGINE_OPTIONS, Engine, EngineError
+from ..module_utils.engine.calls import Calls
+from ..module_utils.engine.client import Engine, EngineError
 from ..module_utils.engine.lock import LockLostError, Renewal
+from ..module_utils.engine.signatures import EMPTY
 from ..module_utils.engine.specs import update
 from ..module_utils.model.api import Api
 from ..module_utils.records.store import look_at_releases
@@ -61,6 +41,15 @@ from ..module_utils.rollout import time_limits
 from ..module_utils.rollout.route_result import RouteResult, State
 from ..module_utils.rollout.verdict import Watch
 from ..module_utils.rollout.waiting import Wait
+
+calls = Calls()
+
+
+@dataclass(frozen=True)
+class Rehearsed:
+    rehearsal: Rehearsal
+    result: list[str]  # the lines to print
+    changed: bool = True
 
 
 def with_image(image: str, spec: Api) -> dict[str, Any]:
@@ -94,15 +83,30 @@ def responses(engine: Engine, stack: str) -> list[RouteResult]:
     ]
 
 
-def run(engine: Engine, params: Api, smoke: Api) -> Rehearsal:
-    stack, keep = params["stack"], Renewal(engine, params["lock_owner"]).keep
-    records, _ids, production = look_at_releases(engine, params["original"])
+@calls.add(errors=(EngineError, LockLostError))
+def try_images(
+    engine: Engine,
+    lock_owner: Api | None,
+    *,
+    stack: str,
+    original: str,
+    seconds: Mapping[str, Any],
+    smoke: Api = EMPTY,
+) -> Rehearsed:
+    """Run the instance `stack` with the images of `original`, and return to its own.
+
+    `seconds` are the durations of the jobs and services in the instance's release. `smoke` is the
+    smoke test, with the addresses that this host reaches.
+    """
+    keep = Renewal(engine, lock_owner).keep
+    records, _ids, production = look_at_releases(engine, original)
     if not (current := current_record(records)):
-        raise EngineError(404, f"the stack {params['original']} runs no release.")
+        raise EngineError(404, f"the stack {original} runs no release.")
     staging = look_at_releases(engine, stack)[2]
-    jobs = {name: seconds for name, seconds in params["seconds"].items() if name not in staging}
+    jobs = {name: duration for name, duration in seconds.items() if name not in staging}
     if not (images := rehearsal.production_images(staging, production)):
-        return Rehearsal(current["number"], jobs, None, has_other_images=False)
+        verdict = Rehearsal(current["number"], jobs, None, has_other_images=False)
+        return Rehearsed(verdict, verdict.lines())
     new, smoke_tests = responses(engine, stack), SmokeTests(smoke, keep)
     smoke_tests.note_targets()
     try:
@@ -115,27 +119,11 @@ def run(engine: Engine, params: Api, smoke: Api) -> Rehearsal:
         progress.event("returning to the new images")
         for line in switch(engine, stack, {name: staging[name]["image"] for name in images}, keep):
             progress.event(line)
-    return rehearsal.judged(current["number"], jobs, failed, new, old, images, tests)
+    verdict = rehearsal.judged(current["number"], jobs, failed, new, old, images, tests)
+    return Rehearsed(verdict, verdict.lines())
 
 
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "stack": {"type": "str", "required": True},
-            "original": {"type": "str", "required": True},
-            "seconds": {"type": "dict", "required": True},
-            "smoke": {"type": "dict", "default": {}},
-            "lock_owner": {"type": "dict"},
-            **ENGINE_OPTIONS,
-        }
-    )
-    smoke = module.params.pop("smoke")  # it has passwords, and a result repeats the parameters
-    try:
-        result = run(Engine(module.params["docker_host"]), module.params, smoke)
-    except (EngineError, LockLostError) as error:
-        module.fail_json(msg=str(error))
-    module.exit_json(changed=True, rehearsal=asdict(result), result=result.lines())
-
+main = calls.serve
 
 if __name__ == "__main__":
     main()
