@@ -29,8 +29,8 @@
         tasks_from: look.yml
 
     - name: Find the earlier nodes
-      monsterstack.swarm._replacement:
-        step: replace
+      monsterstack.swarm._controller:
+        call: replacement.find_reinstalled
       register: __dead
       run_once: true
 
@@ -39,7 +39,7 @@
         name: "{{ __dead.primary }}"
         groups: replaces_nodes
       changed_when: false
-      when: __dead.is_due | default(false)
+      when: __dead.is_due
 
 - name: Bring back what the earlier nodes had
   hosts: "{{ 'replaces_nodes' if 'replaces_nodes' in groups else 'all:!all' }}"
@@ -50,7 +50,7 @@
     __record: "{{ __held.record | default(__dead.record) }}"
   tasks:
     - name: With the cluster's lock
-      when: __dead.has_loss or not __dead.record.is_back
+      when: __dead.needs_lock
       block:
         - name: Lock the cluster
           monsterstack.swarm._stack_lock:
@@ -68,7 +68,7 @@
             state: released
 
     - name: In a dry run, plan no release while the registry is lost
-      when: ansible_check_mode and (__record.lacks_images or __allowed.loss.lacks_images | default(false))
+      when: ansible_check_mode and __record.lacks_images
       block:
         - name: Leave the releases out
           ansible.builtin.add_host:
@@ -99,6 +99,6 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Print the age of the data, and the DNS records
-      monsterstack.swarm._replacement:
-        step: report
-        results: {record: "{{ __returned.record | default(__held.record | default(__dead.record)) }}"}
+      monsterstack.swarm._controller:
+        call: replacement.report
+        arguments: {record: "{{ __returned.record | default(__held.record | default(__dead.record)) }}"}

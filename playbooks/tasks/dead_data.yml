@@ -5,7 +5,7 @@
 
 - name: Choose the nodes for the data
   monsterstack.swarm._replacement_state:
-    state: placed
+    call: place
   register: __placed
 
 - name: Pin the volumes to their new nodes
@@ -14,9 +14,12 @@
   when: __placed.homes.pins | length > 0
 
 - name: Decide which volumes are restored
-  monsterstack.swarm._replacement:
-    step: targets
-    results: {record: "{{ __placed.record }}", onto: "{{ __placed.homes.onto }}", hosts: "{{ __dead.hosts }}"}
+  monsterstack.swarm._controller:
+    call: replacement.plan_restores
+    arguments:
+      record: "{{ __placed.record }}"
+      homes: "{{ __placed.homes }}"
+      hosts: "{{ __dead.hosts }}"
   register: __targets
 
 - name: Restore the volumes
@@ -27,5 +30,5 @@
 
 - name: Start the services
   monsterstack.swarm._replacement_state:
-    state: started
-    services: "{{ __placed.homes.starting }}"
+    call: start
+    arguments: {homes: "{{ __placed.homes }}"}

@@ -15,5 +15,5 @@
 
 - name: Record the age of the data
   monsterstack.swarm._replacement_state:
-    state: restored
-    data: "{{ stack_filled.data }}"
+    call: record_ages
+    arguments: {data: "{{ stack_filled.data }}"}

@@ -1,10 +1,11 @@
 ---
-# On a manager, under the cluster's lock, before dead nodes leave the swarm. __dead is the result of _replacement's step replace or remove.
+# On a manager, under the cluster's lock, before dead nodes leave the swarm. __dead is the result of replacement.find_reinstalled or find_dead.
 - name: Find what only the dead nodes had
   monsterstack.swarm._replacement_state:
-    state: inspected
-    nodes: "{{ __dead.nodes }}"
-    kept: "{{ __dead.kept }}"
+    call: inspect
+    arguments:
+      nodes: "{{ __dead.nodes }}"
+      kept: "{{ __dead.kept }}"
   register: __inspected
 
 - name: List the snapshots
@@ -18,13 +19,15 @@
     - volume_backup_repository | default('') is truthy or hostvars[__dead.lister].preflight_host.backups | default(none) is truthy
 
 - name: Decide what comes back
-  monsterstack.swarm._replacement:
-    step: consent
-    results: {loss: "{{ __inspected.loss }}", listed: "{{ __snapshots }}"}
+  monsterstack.swarm._controller:
+    call: replacement.consent
+    arguments:
+      loss: "{{ __inspected.loss }}"
+      listed: "{{ __snapshots }}"
   register: __allowed
 
 - name: Keep the services from starting without their data
   monsterstack.swarm._replacement_state:
-    state: held
-    loss: "{{ __allowed.loss }}"
+    call: hold
+    arguments: {loss: "{{ __allowed.loss }}"}
   register: __held

@@ -1,10 +1,11 @@
 ---
-# On a manager. __only_for names the services whose images are pushed; without any, the registry gets all.
+# On a manager. The registry gets the images for the lost data in __only_for, or without any, all images.
 - name: List the images that the registry needs
   monsterstack.swarm._replacement_state:
-    state: listed
-    registry: "{{ __run.registry }}"
-    services: "{{ __only_for }}"
+    call: list_images
+    arguments:
+      registry: "{{ __run.registry }}"
+      only_for: "{{ __only_for }}"
   register: __needed
 
 - name: Push the images
@@ -27,10 +28,11 @@
 
     - name: Record the images' digests
       monsterstack.swarm._replacement_state:
-        state: followed
-        images: "{{ __needed.images }}"
-        pushes: "{{ __pushed.results }}"
-        services: "{{ __only_for }}"
+        call: follow
+        arguments:
+          images: "{{ __needed.images }}"
+          pushes: "{{ __pushed.results }}"
+          only_for: "{{ __only_for }}"
       register: __followed
 
 - name: Rebuild the images that no node has
@@ -42,9 +44,9 @@
         state: released
 
     - name: Build and push the images
-      monsterstack.swarm._replacement:
-        step: build
-        results:
+      monsterstack.swarm._controller:
+        call: replacement.build
+        arguments:
           images: "{{ __followed.rebuilds }}"
           releases: "{{ __followed.releases }}"
           sources: "{{ __sources }}"
@@ -65,9 +67,10 @@
 
     - name: Record the new images' digests
       monsterstack.swarm._replacement_state:
-        state: followed
-        images: "{{ __followed.lost }}"
-        pushes: ["{{ __built }}"]
-        services: "{{ __only_for }}"
-        ends: true
+        call: follow
+        arguments:
+          images: "{{ __followed.lost }}"
+          pushes: ["{{ __built }}"]
+          only_for: "{{ __only_for }}"
+          ends: true
       register: __rebuilt

@@ -8,15 +8,15 @@
     - name: Bring back the stopped services first
       block:
         - name: Set up the new machines without a release
-          monsterstack.swarm._replacement:
-            step: join
-            results: {record: "{{ __record }}"}
+          monsterstack.swarm._controller:
+            call: replacement.join
+            arguments: {record: "{{ __record }}"}
           when: __dead.joins
 
         - name: Push the images of the stopped services
           ansible.builtin.include_tasks: dead_images.yml
           vars:
-            __only_for: "{{ __record.data | map(attribute='services') | flatten }}"
+            __only_for: "{{ __record.data }}"
           when: __record.lacks_images and __record.data | length > 0
 
         - name: Restore the data, and start its services
@@ -31,8 +31,8 @@
 
     - name: Record whether everything is back
       monsterstack.swarm._replacement_state:
-        state: ended
-        ends: "{{ __placed.homes.waiting | length == 0 }}"
+        call: end
+        arguments: {homes: "{{ __placed.homes }}"}
       register: __returned
   always:
     - name: Unlock the cluster
@@ -41,9 +41,9 @@
         state: released
 
 - name: Report what is not back
-  monsterstack.swarm._replacement:
-    step: check
-    results:
+  monsterstack.swarm._controller:
+    call: replacement.check
+    arguments:
       record: "{{ __returned.record }}"
       homes: "{{ __placed.homes }}"
       lost: "{{ __rebuilt.lost | default(__followed.lost | default([])) }}"

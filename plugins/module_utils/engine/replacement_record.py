@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
-from typing import Any, TypeVar
+from typing import Any, TypeVar, Union
 
 from ..model.api import Api
 from ..model.codec import decode
@@ -19,7 +19,8 @@ NAME = "monsterstack.swarm.replacement"  # of the config, and of its label with 
 FACT = "replacement"  # in a manager's result of host_info
 _DATA = "Cg=="  # a line break, because a config cannot be empty
 
-T = TypeVar("T")
+# Seconds since 1970. A call converts no union, so a whole number is stored without a fraction.
+Time = Union[int, float]
 
 
 @dataclass(frozen=True)
@@ -58,12 +59,12 @@ class Replacement:
     """
 
     nodes: Sequence[DeadNode] = ()
-    began: float = 0
+    began: Time = 0
     data: Sequence[LostData] = ()
     pins: Sequence[str] = ()
     lacks_images: bool = False
     is_back: bool = False
-    ages: Mapping[str, int] = field(default_factory=dict)
+    ages: Mapping[str, Time] = field(default_factory=dict)
 
     @classmethod
     def of(cls, content: Mapping[str, Any]) -> Replacement:
@@ -106,8 +107,11 @@ class Replacement:
         )
 
 
+T = TypeVar("T", DeadNode, LostData)
+
+
 def _last_by_name(entries: Sequence[T]) -> list[T]:
-    return list({vars(entry)["name"]: entry for entry in entries}.values())
+    return list({entry.name: entry for entry in entries}.values())
 
 
 def read(configs: Iterable[Api]) -> Replacement | None:
