@@ -9,67 +9,65 @@ action_groups:
     - _certificate_wait
     - _cis_checks
     - _container_save
-    - _database_handover
-    - _database_moved
+    - _containers
+    - _database_copy
+    - _database_move
     - _database_password
     - _database_reopen
     - _database_upgrade
-    - _engine_start
-    - _engine_unit
+    - _database_writes
+    - _dump_hold
+    - _engine
+    - _files
+    - _guest_commands
+    - _host_firewall
     - _host_info
     - _image_info
     - _images_supply
     - _instance_openings
-    - _job_absent
-    - _mount_points
+    - _kernel_settings
     - _new_proxy_wait
     - _node_archive
     - _node_certificate
     - _node_checkup
     - _node_drain
+    - _patches
+    - _pgcluster
+    - _ports
     - _postgres_seed
     - _private_site
-    - _project_owners
     - _recovery_data
     - _recovery_state
     - _registry_expire
-    - _registry_login_info
+    - _registry_logins
     - _registry_prune
     - _registry_refill
     - _rehearsal_return
     - _release_act
     - _release_begin
-    - _release_clean_up
     - _release_finish
     - _release_plan
     - _release_step
     - _release_unwatched
     - _replacement_state
     - _scheduled_jobs
-    - _service_logins
-    - _service_restart
     - _service_spread
     - _stack
     - _stack_absent
     - _stack_adoption
     - _stack_data
-    - _stack_lint
     - _stack_lock
     - _stack_obstacles
     - _stack_release
     - _stack_secrets
-    - _stack_spread
-    - _stack_state
-    - _stack_workers
-    - _standby_images
+    - _stored_login
+    - _swarm
     - _swarm_ca
     - _swarm_info
     - _swarm_members
-    - _swarm_nodes
-    - _swarm_settings
-    - _swarm_twins
     - _swarm_unlock
     - _task_cause_info
+    - _volume_backup
     - _volume_backup_info
     - _volume_copy
     - _volume_file
@@ -87,37 +85,25 @@ plugin_routing:
   modules:
     _asset_volumes:
       action_plugin: monsterstack.swarm._print_failure
-    _auto_updates:
-      action_plugin: monsterstack.swarm._print_failure
     _cis_checks:
-      action_plugin: monsterstack.swarm._print_failure
-    _client_ports:
-      action_plugin: monsterstack.swarm._print_failure
-    _closed_ports:
       action_plugin: monsterstack.swarm._print_failure
     _containers:
       action_plugin: monsterstack.swarm._print_failure
     _database_copy:
       action_plugin: monsterstack.swarm._service_spread
-    _database_handover:
-      action_plugin: monsterstack.swarm._print_failure
-    _database_moved:
+    _database_move:
       action_plugin: monsterstack.swarm._print_failure
     _database_reopen:
       action_plugin: monsterstack.swarm._service_spread
     _database_upgrade:
       action_plugin: monsterstack.swarm._volume_restore
-    _engine_start:
+    _engine:
       action_plugin: monsterstack.swarm._print_failure
-    _engine_unit:
+    _files:
       action_plugin: monsterstack.swarm._print_failure
     _image_info:
       action_plugin: monsterstack.swarm._print_failure
-    _job_absent:
-      action_plugin: monsterstack.swarm._service_spread
     _kernel_settings:
-      action_plugin: monsterstack.swarm._print_failure
-    _mount_points:
       action_plugin: monsterstack.swarm._print_failure
     _new_proxy_wait:
       action_plugin: monsterstack.swarm._print_failure
@@ -125,19 +111,15 @@ plugin_routing:
       action_plugin: monsterstack.swarm._print_failure
     _patches:
       action_plugin: monsterstack.swarm._print_failure
-    _patches_info:
+    _ports:
       action_plugin: monsterstack.swarm._print_failure
     _postgres_seed:
-      action_plugin: monsterstack.swarm._print_failure
-    _private_file:
-      action_plugin: monsterstack.swarm._print_failure
-    _project_owners:
       action_plugin: monsterstack.swarm._print_failure
     _recovery_data:
       action_plugin: monsterstack.swarm._print_failure
     _recovery_state:
       action_plugin: monsterstack.swarm._print_failure
-    _registry_login_info:
+    _registry_logins:
       action_plugin: monsterstack.swarm._print_failure
     _registry_prune:
       action_plugin: monsterstack.swarm._service_spread
@@ -145,16 +127,10 @@ plugin_routing:
       action_plugin: monsterstack.swarm._volume_restore
     _rehearsal_return:
       action_plugin: monsterstack.swarm._service_spread
-    _release_clean_up:
-      action_plugin: monsterstack.swarm._registry_expire
     _replacement_state:
       action_plugin: monsterstack.swarm._print_failure
     _scheduled_jobs:
       action_plugin: monsterstack.swarm._print_failure
-    _service_logins:
-      action_plugin: monsterstack.swarm._print_failure
-    _service_restart:
-      action_plugin: monsterstack.swarm._service_spread
     _stack:
       action_plugin: monsterstack.swarm._print_failure
     _stack_adoption:
@@ -165,22 +141,12 @@ plugin_routing:
       action_plugin: monsterstack.swarm._service_spread
     _stack_secrets:
       action_plugin: monsterstack.swarm._print_failure
-    _stack_spread:
-      action_plugin: monsterstack.swarm._service_spread
-    _stack_state:
-      action_plugin: monsterstack.swarm._service_spread
-    _stack_workers:
-      action_plugin: monsterstack.swarm._print_failure
-    _standby_images:
+    _swarm:
       action_plugin: monsterstack.swarm._print_failure
     _swarm_info:
       action_plugin: monsterstack.swarm._print_failure
-    _swarm_nodes:
-      action_plugin: monsterstack.swarm._print_failure
-    _swarm_settings:
-      action_plugin: monsterstack.swarm._print_failure
-    _swarm_twins:
-      action_plugin: monsterstack.swarm._print_failure
+    _swarm_members:
+      action_plugin: monsterstack.swarm._swarm_ca
     _swarm_unlock:
       action_plugin: monsterstack.swarm._print_failure
     _volume_backup:

@@ -22,10 +22,12 @@
       when: inventory_hostname not in __present
 
     - name: Read the login
-      monsterstack.swarm._project_backups: &repository
-        repository: "{{ repository }}"
-        path: "{{ inventory_dir }}/group_vars/all/00-backups.yml"
-        key_file: "{{ sftp_key | default(omit) }}"
+      monsterstack.swarm._controller:
+        call: project_backups.prepare
+        arguments:
+          repository: "{{ repository }}"
+          path: &vault_file "{{ inventory_dir }}/group_vars/all/00-backups.yml"
+          key_file: "{{ sftp_key | default(omit) }}"
       register: __setup
       no_log: true
       run_once: true
@@ -69,9 +71,12 @@
             refuse: true
 
     - name: Write the vault file
-      monsterstack.swarm._project_backups:
-        <<: *repository
-        store: "{{ __setup.vault }}"
+      monsterstack.swarm._controller:
+        call: project_backups.store
+        arguments:
+          repository: "{{ repository }}"
+          path: *vault_file
+          vault: "{{ __setup.vault }}"
       run_once: true
       when: __setup.vault | length > 0
 
@@ -98,7 +103,7 @@
 
     - name: Back up, and restore into a scratch volume
       monsterstack.swarm._volume_backup:
-        command: prove
+        call: prove
       register: __proven
 
     - name: Print the node's result

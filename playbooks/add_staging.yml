@@ -13,7 +13,9 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Write its entry and its values
-      monsterstack.swarm._project_staging:
-        name: "{{ new_stack | default(omit) }}"
-        public: "{{ public if 'public' in hostvars.localhost.preflight_command_line.typed else omit }}"
-        domain: "{{ new_domain | default(omit) }}"
+      monsterstack.swarm._controller:
+        call: project_additions.add_staging
+        arguments:
+          name: "{{ new_stack | default(omit) }}"
+          public: "{{ public if 'public' in hostvars.localhost.preflight_command_line.typed else omit }}"
+          domain: "{{ new_domain | default(omit) }}"

@@ -13,6 +13,7 @@
 
     - name: Audit the engine, its files and the running containers
       monsterstack.swarm._cis_checks:
+        call: audit
       register: __cis_checks
 
 - name: Report the audit
@@ -21,7 +22,9 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Report the results
-      monsterstack.swarm._cis_report:
-        nodes: "{{ __nodes }}"
-        exceptions: "{{ hostvars[__nodes | first].audit_exceptions | default({}) }}"
-        file: "{{ [__run.here, table | default('artifacts/cis.md') | expanduser] | path_join }}"
+      monsterstack.swarm._controller:
+        call: cis_report.print_table
+        arguments:
+          nodes: "{{ __nodes }}"
+          exceptions: "{{ hostvars[__nodes | first].audit_exceptions | default({}) }}"
+          file: "{{ [__run.here, table | default('artifacts/cis.md') | expanduser] | path_join }}"

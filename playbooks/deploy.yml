@@ -50,9 +50,11 @@
   tags: [stack]
   tasks:
     - name: Write the stack's before and after commands
-      monsterstack.swarm._text_files:
-        folders: {/etc/swarm-backup/stacks: "0700"}
-        secrets: "{{ {'/etc/swarm-backup/stacks/' ~ item ~ '.json': preflight_backup_commands[inventory_hostname][item]} }}"
+      monsterstack.swarm._files:
+        call: write
+        arguments:
+          folders: {/etc/swarm-backup/stacks: "0700"}
+          secrets: "{{ {'/etc/swarm-backup/stacks/' ~ item ~ '.json': preflight_backup_commands[inventory_hostname][item]} }}"
       loop: "{{ preflight_backup_commands[inventory_hostname] | list }}"
 
 - name: Report on the certificates

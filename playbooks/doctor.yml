@@ -22,23 +22,29 @@
 
     - name: Read the swarm from every manager
       monsterstack.swarm._swarm_info:
-        drift: true
-        routes: {ca: "{{ lookup('monsterstack.swarm._edge_trust') }}", observe: true}
-        neighbours: true
-        topology: true
+        call: read
+        arguments:
+          drift: true
+          routes: {ca: "{{ lookup('monsterstack.swarm._edge_trust') }}", observe: true}
+          neighbours: true
+          topology: true
       register: __swarm_status
       # An unresponsive engine would only time out again.
       when: inventory_hostname in __managers and preflight_host.engine.running
 
     - name: Test the registry logins
-      monsterstack.swarm._registry_login_info:
-        logins: "{{ __registries_tried }}"
+      monsterstack.swarm._registry_logins:
+        call: check
+        arguments:
+          logins: "{{ __registries_tried }}"
       register: __registry_logins
       when: inventory_hostname in __managers and preflight_host.engine.running and __registries_tried | length > 0
 
     - name: Test the shared storage
       monsterstack.swarm._volume_probe:
-        writes: [{place: shared, path: /mnt/shared, read_only: false}]
+        call: probe
+        arguments:
+          writes: [{place: shared, path: /mnt/shared, read_only: false}]
       register: __shared_writes
       when: "'/etc/systemd/system/mnt-shared.mount' in preflight_host.files | default({})"
 
@@ -55,7 +61,8 @@
       ansible.builtin.import_tasks: tasks/postgres_status.yml
 
     - name: List the pending package updates
-      monsterstack.swarm._patches_info:
+      monsterstack.swarm._patches:
+        call: list_pending
       register: __pending_patches
 
 - name: Report the findings
@@ -64,14 +71,17 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Run the checks of site.yml
-      monsterstack.swarm._preflight_report:
+      monsterstack.swarm._controller:
+        call: preflight_report.collect
       register: __preflight_report
 
     - name: Check the registries for newer images
       monsterstack.swarm._image_info:
-        references: "{{ __preflight_report.images | map(attribute='reference') | unique }}"
-        logins: "{{ __registries_tried }}"
-        within: 10
+        call: look_up
+        arguments:
+          references: "{{ __preflight_report.images | map(attribute='reference') | unique }}"
+          logins: "{{ __registries_tried }}"
+          within: 10
       become: true
       delegate_to: "{{ __responding | first | default('localhost') }}"
       vars:
@@ -81,10 +91,12 @@
       when: __preflight_report.images | length > 0 and __responding | length > 0
 
     - name: Print the findings
-      monsterstack.swarm._doctor:
-        managers: "{{ __managers }}"
-        workers: "{{ __workers }}"
-        data_port: "{{ hostvars | monsterstack.swarm._swarm_data_port(__nodes) }}"
-        shared: "{{ __run.virtual_addresses }}"
-        preflight: "{{ __preflight_report.findings }}"
-        report: "{{ [__run.here, report | default('artifacts/doctor.json') | expanduser] | path_join }}"
+      monsterstack.swarm._controller:
+        call: doctor.diagnose
+        arguments:
+          managers: "{{ __managers }}"
+          workers: "{{ __workers }}"
+          data_port: "{{ hostvars | monsterstack.swarm._swarm_data_port(__nodes) }}"
+          shared: "{{ __run.virtual_addresses }}"
+          preflight: "{{ __preflight_report.findings }}"
+          report: "{{ [__run.here, report | default('artifacts/doctor.json') | expanduser] | path_join }}"

@@ -17,9 +17,10 @@
 
     - name: Look for a container on each node
       monsterstack.swarm._containers:
-        operation: find
-        stack: "{{ __stack }}"
-        service: "{{ service }}"
+        call: find
+        arguments:
+          stack: "{{ __stack }}"
+          service: "{{ service }}"
       register: __tasks_here
 
     # One node with a task is enough.
@@ -43,9 +44,10 @@
 
     - name: Run the command
       monsterstack.swarm._containers:
-        operation: exec
-        container: "{{ __tasks_here.container }}"
-        command: "{{ lookup('monsterstack.swarm._typed_phrase', 'cmd') }}"
+        call: execute
+        arguments:
+          container: "{{ __tasks_here.container }}"
+          command: "{{ lookup('monsterstack.swarm._typed_phrase', 'cmd') }}"
       register: __ran
 
     - name: Print the output

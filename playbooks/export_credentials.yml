@@ -13,11 +13,13 @@
     preflight_stacks: true
   tasks:
     - name: Write the vault file
-      monsterstack.swarm._credentials_export:
-        folder: "{{ credentials_folder }}"
-        # Ansible reads it first, so the inventory's other files override it.
-        path: "{{ export_file | default(inventory_dir ~ '/group_vars/all/00-credentials.yml') }}"
-        stacks: "{{ lookup('monsterstack.swarm._context', 'located') }}"
-        secrets: "{{ dict(__inputs_all.keys() | zip(__inputs_all.values() | map(attribute='secrets'))) }}"
-        inventory: "{{ inventory_dir }}"
-        replace_env: "{{ replace_env | default(false) | bool }}"
+      monsterstack.swarm._controller:
+        call: credentials_export.store
+        arguments:
+          folder: "{{ credentials_folder }}"
+          # Ansible reads it first, so the inventory's other files override it.
+          path: "{{ export_file | default(inventory_dir ~ '/group_vars/all/00-credentials.yml') }}"
+          stacks: "{{ lookup('monsterstack.swarm._context', 'located') }}"
+          secrets: "{{ dict(__inputs_all.keys() | zip(__inputs_all.values() | map(attribute='secrets'))) }}"
+          inventory: "{{ inventory_dir }}"
+          replace_env: "{{ replace_env | default(false) | bool }}"

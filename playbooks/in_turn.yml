@@ -30,6 +30,7 @@
   pre_tasks:
     - name: Save a copy of the data outside volumes
       monsterstack.swarm._container_save:
+        call: save
   roles:
     - role: monsterstack.swarm.node_turn
       # maintenance.yml alone takes the word `do`; site.yml comes here with engines that get new settings.

@@ -11,17 +11,19 @@
   gather_facts: false
   tasks:
     - name: Write the missing files
-      monsterstack.swarm._project_files:
-        path: "{{ dir }}"
-        stack: "{{ stack | default(omit) }}"
-        collection_url: "{{ collection_url | default(omit) }}"
-        # An existing project's inventory has `domain` too, so only extra variables count.
-        host: "{{ host if 'host' in preflight_command_line.typed else omit }}"
-        domain: "{{ domain if 'domain' in preflight_command_line.typed else omit }}"
-        email: "{{ email if 'email' in preflight_command_line.typed else omit }}"
-        service: "{{ service if 'service' in preflight_command_line.typed else omit }}"
-        port: "{{ http_port if 'http_port' in preflight_command_line.typed else omit }}"
-        expose: "{{ expose if 'expose' in preflight_command_line.typed else omit }}"
-        compose_file: "{{ compose_file if 'compose_file' in preflight_command_line.typed else omit }}"
-        public: "{{ public if 'public' in preflight_command_line.typed else omit }}"
-        pipeline: "{{ pipeline if 'pipeline' in preflight_command_line.typed else omit }}"
+      monsterstack.swarm._controller:
+        call: project_files.init
+        arguments:
+          path: "{{ dir }}"
+          stack: "{{ stack | default(omit) }}"
+          collection_url: "{{ collection_url | default(omit) }}"
+          # An existing project's inventory has `domain` too, so only extra variables count.
+          host: "{{ host if 'host' in preflight_command_line.typed else omit }}"
+          domain: "{{ domain if 'domain' in preflight_command_line.typed else omit }}"
+          email: "{{ email if 'email' in preflight_command_line.typed else omit }}"
+          service: "{{ service if 'service' in preflight_command_line.typed else omit }}"
+          port: "{{ http_port if 'http_port' in preflight_command_line.typed else omit }}"
+          expose: "{{ expose if 'expose' in preflight_command_line.typed else omit }}"
+          compose_file: "{{ compose_file if 'compose_file' in preflight_command_line.typed else omit }}"
+          public: "{{ public if 'public' in preflight_command_line.typed else omit }}"
+          pipeline: "{{ pipeline if 'pipeline' in preflight_command_line.typed else omit }}"

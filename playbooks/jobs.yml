@@ -15,7 +15,7 @@
   tasks:
     - name: Find the managers that respond
       monsterstack.swarm._scheduled_jobs:
-        do: ping
+        call: ping
       vars:
         __skip_unreachable: true
       register: __pinged
@@ -33,9 +33,11 @@
 
     - name: List, read or run the jobs
       monsterstack.swarm._scheduled_jobs:
-        do: "{{ do | default('list') }}"
-        stack: "{{ stack | default('') }}"
-        job: "{{ job | default('') }}"
+        call: respond
+        arguments:
+          do: "{{ do | default('list') }}"
+          stack: "{{ stack | default('') }}"
+          job: "{{ job | default('') }}"
       register: __jobs
 
     - name: Print the result

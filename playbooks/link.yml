@@ -15,5 +15,6 @@
   tasks:
     - name: Read it from the running routes
       monsterstack.swarm._private_site:
-        stack: "{{ __stack }}"
-        step: link
+        call: link
+        arguments:
+          stack: "{{ __stack }}"

@@ -24,28 +24,31 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Write the stack file that would be deployed
-      monsterstack.swarm._stack_render:
-        path: "{{ render }}"
-        folder: "{{ __inputs.folder }}"
-        draft: "{{ __compose_draft }}"
-        inputs: "{{ __inputs }}"
-        pins: "{{ __cluster.pins }}"
-        registry: "{{ __run.image_prefix }}"
-        supplied: "{{ __plain_stack.supplied | default({}) }}"
-        show_secrets: "{{ render_secrets | default(false) }}"
+      monsterstack.swarm._controller:
+        call: stack_render.write
+        arguments:
+          path: "{{ render }}"
+          folder: "{{ __inputs.folder }}"
+          draft: "{{ __compose_draft }}"
+          inputs: "{{ __inputs }}"
+          pins: "{{ __cluster.pins }}"
+          registry: "{{ __run.image_prefix }}"
+          supplied: "{{ __plain_stack.supplied | default({}) }}"
+          show_secrets: "{{ render_secrets | default(false) }}"
       when: render is defined
 
     - name: Lint
-      monsterstack.swarm._stack_lint:
-        inventory: true
-        stack: "{{ __stack }}"
-        compose: "{{ __compose_draft }}"
-        pins: "{{ __cluster.pins }}"
-        jobs: "{{ __inputs.before }}"
-        volumes: "{{ __inputs.volumes }}"
-        strict: "{{ __inputs.lint.strict | default(false) }}"
-        errors: "{{ __inputs.lint.errors | default([]) }}"
-        ignore: "{{ __inputs.lint.ignore | default({}) }}"
-        remarks: "{{ __inputs.remarks | default([]) }}"
-        report: "{{ __run.lint_report }}"
-        force: "{{ __force }}"
+      monsterstack.swarm._controller:
+        call: stack_lint.check
+        arguments:
+          stack: "{{ __stack }}"
+          compose: "{{ __compose_draft }}"
+          pins: "{{ __cluster.pins }}"
+          jobs: "{{ __inputs.before }}"
+          volumes: "{{ __inputs.volumes }}"
+          strict: "{{ __inputs.lint.strict | default(false) }}"
+          errors: "{{ __inputs.lint.errors | default([]) }}"
+          ignore: "{{ __inputs.lint.ignore | default({}) }}"
+          remarks: "{{ __inputs.remarks | default([]) }}"
+          report: "{{ __run.lint_report }}"
+          force: "{{ __force }}"

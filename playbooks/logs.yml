@@ -17,13 +17,14 @@
 
     - name: Read the stack's logs
       monsterstack.swarm._containers:
-        operation: logs
-        node: "{{ inventory_hostname }}"
-        stack: "{{ __stack }}"
-        service: "{{ service | default('') }}"
-        since: "{{ since | default(omit) }}"
-        grep: "{{ lookup('monsterstack.swarm._typed_phrase', 'grep') }}"
-        lines: "{{ lines | default(200) }}"
+        call: read_logs
+        arguments:
+          node: "{{ inventory_hostname }}"
+          stack: "{{ __stack }}"
+          service: "{{ service | default('') }}"
+          since: "{{ since | default(omit) }}"
+          grep: "{{ lookup('monsterstack.swarm._typed_phrase', 'grep') }}"
+          lines: "{{ lines | default(200) }}"
       vars:
         __skip_unreachable: true
       register: __containers
@@ -34,9 +35,10 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Print the logs in time order, or fail if no node knows the name
-      monsterstack.swarm._containers_report:
-        operation: logs
-        nodes: "{{ __nodes }}"
-        stack: "{{ __stack }}"
-        service: "{{ service | default('') }}"
-        lines: "{{ lines | default(200) }}"
+      monsterstack.swarm._controller:
+        call: containers_report.print_logs
+        arguments:
+          nodes: "{{ __nodes }}"
+          stack: "{{ __stack }}"
+          service: "{{ service | default('') }}"
+          lines: "{{ lines | default(200) }}"

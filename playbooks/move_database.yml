@@ -15,15 +15,19 @@
   tasks:
     - name: Inspect the old database
       monsterstack.swarm._database_copy:
-        service: "{{ __stack }}_{{ from_service }}"
+        call: inspect
+        arguments:
+          service: "{{ __stack }}_{{ from_service }}"
       loop: "{{ __present }}"
       delegate_to: "{{ item }}"
       register: __before
 
     - name: Write the files, and release them
-      monsterstack.swarm._project_database:
-        service: "{{ from_service }}"
-        found: "{{ dict(__present | zip(__before.results)) }}"
+      monsterstack.swarm._controller:
+        call: project_database.move
+        arguments:
+          service: "{{ from_service }}"
+          found: "{{ dict(__present | zip(__before.results)) }}"
       register: __move
 
     - name: Return to the old files
@@ -31,13 +35,16 @@
       block:
         - name: Check that the old database runs
           monsterstack.swarm._database_copy:
-            service: "{{ __stack }}_{{ from_service }}"
+            call: inspect
+            arguments:
+              service: "{{ __stack }}_{{ from_service }}"
           loop: "{{ __present }}"
           delegate_to: "{{ item }}"
           register: __after
 
         - name: Restore the definition, and fail
-          monsterstack.swarm._project_database:
-            service: "{{ from_service }}"
-            found: "{{ dict(__present | zip(__after.results)) }}"
-            state: reverted
+          monsterstack.swarm._controller:
+            call: project_database.revert
+            arguments:
+              service: "{{ from_service }}"
+              found: "{{ dict(__present | zip(__after.results)) }}"

@@ -23,8 +23,8 @@
     __record: "{{ __held.record | default(__dead.record) }}"
   pre_tasks:
     - name: Find the dead nodes
-      monsterstack.swarm._replacement:
-        step: remove
+      monsterstack.swarm._controller:
+        call: replacement.find_dead
       register: __dead
 
     - name: Stop the services whose data is lost
@@ -33,7 +33,9 @@
 
     - name: Save a copy of the data outside volumes
       monsterstack.swarm._container_save:
-        leaves: true
+        call: save
+        arguments:
+          leaves: true
       loop: "{{ __alive | map(attribute='name') | select('in', __present) }}"
       delegate_to: "{{ item }}"
   roles:
@@ -62,9 +64,9 @@
         __ours: "{{ __run.named_nodes | select('in', __nodes) }}"
 
     - name: Print the age of the data, and the DNS records
-      monsterstack.swarm._replacement:
-        step: report
-        results: {record: "{{ __returned.record | default(__record) }}"}
+      monsterstack.swarm._controller:
+        call: replacement.report
+        arguments: {record: "{{ __returned.record | default(__record) }}"}
       when: __dead.is_due and not ansible_check_mode
 
 - name: Remove the backup password from the removed node

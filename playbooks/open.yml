@@ -17,8 +17,9 @@
   tasks:
     - name: Look at the site as a browser does
       monsterstack.swarm._private_site:
-        stack: "{{ __stack }}"
-        step: check
+        call: check
+        arguments:
+          stack: "{{ __stack }}"
       register: __checked
 
     # The play of the release has no host then.
@@ -40,6 +41,5 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Edit the file that has the mark
-      monsterstack.swarm._private_site:
-        stack: "{{ __stack }}"
-        step: unmark
+      monsterstack.swarm._controller:
+        call: private_site.unmark

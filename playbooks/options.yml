@@ -6,10 +6,12 @@
   gather_facts: false
   tasks:
     - name: Validate the extra variables
-      monsterstack.swarm._command_line:
-        tags: "{{ preflight_parts | default([]) }}"
-        operation: "{{ preflight_operation | default('') }}"
-        reads_stack: "{{ preflight_reads_stack | default(false) }}"
+      monsterstack.swarm._controller:
+        call: command_line.check
+        arguments:
+          tags: "{{ preflight_parts | default([]) }}"
+          operation: "{{ preflight_operation | default('') }}"
+          reads_stack: "{{ preflight_reads_stack | default(false) }}"
       register: preflight_command_line
       run_once: true
       tags: [always]

@@ -24,10 +24,12 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Reject a split of the cluster, and print the plan
-      monsterstack.swarm._cluster_plan:
-        managers: "{{ __managers }}"
-        workers: "{{ __workers }}"
-        survivor: "{{ survivor | default('') }}"
+      monsterstack.swarm._controller:
+        call: cluster_plan.recover
+        arguments:
+          managers: "{{ __managers }}"
+          workers: "{{ __workers }}"
+          survivor: "{{ survivor | default('') }}"
       register: __recovery
 
 - name: Rebuild the cluster from the surviving manager
@@ -40,6 +42,7 @@
   pre_tasks:
     - name: Save a copy of the data outside volumes
       monsterstack.swarm._container_save:
+        call: save
       vars:
         __plan: "{{ hostvars.localhost.__recovery }}"
       when: inventory_hostname in __plan.rejoin or (__plan.force and inventory_hostname == __plan.survivor)

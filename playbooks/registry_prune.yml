@@ -15,8 +15,10 @@
   tasks:
     - name: Remove images that no recorded release names
       monsterstack.swarm._registry_prune:
-        address: "{{ __run.registry }}"
-        keep_days: "{{ registry_keep_days | default(omit) }}"
+        call: prune
+        arguments:
+          address: "{{ __run.registry }}"
+          keep_days: "{{ registry_keep_days | default(omit) }}"
       register: __pruned
       when: inventory_hostname in __present
 

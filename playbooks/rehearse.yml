@@ -14,9 +14,11 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Load production's data, and release
-      monsterstack.swarm._rehearsal_release:
-        snapshot: "{{ snapshot | default('') | string }}"
-        from_cluster: "{{ from_cluster | default('') | string }}"
+      monsterstack.swarm._controller:
+        call: further_releases.rehearse
+        arguments:
+          snapshot: "{{ snapshot | default('') | string }}"
+          from_cluster: "{{ from_cluster | default('') | string }}"
       register: __rehearsal_release
 
     - name: Try production's images on the migrated data
@@ -30,10 +32,12 @@
 
         - name: Send the requests with production's images, and return to the new ones
           monsterstack.swarm._rehearsal_return:
-            stack: "{{ __stack }}"
-            original: "{{ lookup('monsterstack.swarm._stack_file', __stack, folder=true) | basename }}"
-            seconds: "{{ __rehearsal_release.seconds }}"
-            smoke: "{{ lookup('monsterstack.swarm._context', 'smoke_from_nodes') }}"
+            call: try_images
+            arguments:
+              stack: "{{ __stack }}"
+              original: "{{ lookup('monsterstack.swarm._stack_file', __stack, folder=true) | basename }}"
+              seconds: "{{ __rehearsal_release.seconds }}"
+              smoke: "{{ lookup('monsterstack.swarm._context', 'smoke_from_nodes') }}"
           vars:
             ansible_no_target_syslog: true  # a form may have a password
           register: __rehearsed

@@ -15,14 +15,11 @@
         rolespec_validate: false  # a task of its own, for inputs that only these playbooks give
   # The rest of this play passes the resolved configuration to the roles.
   module_defaults:
-    # A dry run logs nobody in, and this manager may not have been logged in yet.
-    monsterstack.swarm._image_info: {logins: "{{ __registries_tried }}"}
     monsterstack.swarm._release_finish:
       registry:
         address: "{{ __run.registry if __run.managed_registry else '' }}"
         keep_days: "{{ registry_keep_days | default(omit) }}"
         remove: "{{ false if 'guest_project' in groups else registry_auto_prune | default(omit) }}"
-    monsterstack.swarm._database_password: {may_change: "{{ change_password | default(false) | bool }}"}
   vars:
     registry_credentials_dir: "{{ credentials_folder }}"
     registry_secret_key: "{{ __secret_key }}"
@@ -55,9 +52,11 @@
     # The cluster's state is no part of the configuration.
     stack_host_info: "{{ preflight_host }}"
     stack_running: "{{ __stack_running }}"
+    __stack_may_change_passwords: "{{ change_password | default(false) | bool }}"
     # These may hold secrets, so only the tasks that need them evaluate them.
     stack_secrets: "{{ __stack_secrets }}"
     stack_secret_key: "{{ __secret_key }}"
+    __stack_registry_logins: "{{ __registries_tried }}"  # a dry run logs nobody in
     stack_smoke: "{{ __endpoint.smoke | combine({'nodes': __present}) }}"
     stack_canary: "{{ lookup('monsterstack.swarm._context', 'endpoint').canary if canary is defined else {} }}"
 
@@ -103,9 +102,11 @@
     __clean_up: "{{ lookup('monsterstack.swarm._release_plays', 'clean_ups')[inventory_hostname] }}"
   tasks:
     - name: Remove old images
-      monsterstack.swarm._release_clean_up:
-        images: "{{ __clean_up.images }}"
-        address: "{{ __run.registry if __clean_up.has_registry else omit }}"
-        keep_days: "{{ registry_keep_days | default(omit) }}"
-        remove: "{{ false if 'guest_project' in groups else registry_auto_prune | default(omit) }}"
+      monsterstack.swarm._registry_expire:
+        call: start_clean_up
+        arguments:
+          images: "{{ __clean_up.images }}"
+          address: "{{ __run.registry if __clean_up.has_registry else omit }}"
+          keep_days: "{{ registry_keep_days | default(omit) }}"
+          remove: "{{ false if 'guest_project' in groups else registry_auto_prune | default(omit) }}"
       tags: [stack]

@@ -13,6 +13,7 @@
 
     - name: Read services and releases
       monsterstack.swarm._swarm_info:
+        call: read
       vars:
         __skip_unreachable: true
       register: __swarm_status
@@ -23,6 +24,8 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Print the releases, newest first
-      monsterstack.swarm._status_report:
-        managers: "{{ __managers }}"
-        releases: "{{ __stack }}"
+      monsterstack.swarm._controller:
+        call: status_report.print_releases
+        arguments:
+          managers: "{{ __managers }}"
+          releases: "{{ __stack }}"

@@ -16,15 +16,19 @@
   vars_files: [vars/common.yml]
   pre_tasks:
     - name: Protect the data outside volumes
-      monsterstack.swarm._container_data:
-        stack: "{{ __stack }}"
-        services: "{{ [service] if service is defined else omit }}"
-        jobs: "{{ service is defined }}"
+      monsterstack.swarm._controller:
+        call: container_data.protect
+        arguments:
+          stack: "{{ __stack }}"
+          services: "{{ [service] if service is defined else omit }}"
+          jobs: "{{ service is defined }}"
       register: __protected
 
     - name: Save a copy of the data
       monsterstack.swarm._container_save:
-        tasks: "{{ item.tasks }}"
+        call: save
+        arguments:
+          tasks: "{{ item.tasks }}"
       loop: "{{ __protected.to_save | default([]) }}"
       loop_control: {label: "{{ item.node }}"}
       delegate_to: "{{ item.node }}"

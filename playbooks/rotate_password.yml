@@ -16,5 +16,7 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Store new passwords, and release them
-      monsterstack.swarm._password_rotation:
-        service: "{{ service | default('') }}"
+      monsterstack.swarm._controller:
+        call: password_rotation.rotate
+        arguments:
+          service: "{{ service | default('') }}"

@@ -18,9 +18,11 @@
   vars_files: [vars/common.yml]
   pre_tasks:
     - name: Protect the data outside volumes
-      monsterstack.swarm._container_data:
-        stack: "{{ __stack }}"
-        secrets: "{{ __inputs.renewable | list }}"
+      monsterstack.swarm._controller:
+        call: container_data.protect
+        arguments:
+          stack: "{{ __stack }}"
+          secrets: "{{ __inputs.renewable | list }}"
   roles:
     # A run that may not release makes no new values either.
     - role: monsterstack.swarm.guard
@@ -42,12 +44,13 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Delete the old secrets
-      monsterstack.swarm._renewed_secrets:
-        folder: "{{ credentials_folder }}"
-        stack: "{{ __stack }}"
-        instance: "{{ __instance }}"
-        names: "{{ __inputs.renewable }}"
-        state: ended
+      monsterstack.swarm._controller:
+        call: renewed_secrets.end
+        arguments:
+          folder: "{{ credentials_folder }}"
+          stack: "{{ __stack }}"
+          instance: "{{ __instance }}"
+          names: "{{ __inputs.renewable }}"
 
 - name: Deploy without the old secrets
   ansible.builtin.import_playbook: release.yml

@@ -74,12 +74,14 @@
 
     # A drain, or another label or role, makes Swarm move tasks.
     - name: Protect the data outside volumes
-      monsterstack.swarm._container_data:
-        node_changes:
-          specs: "{{ __cluster.specs }}"
-          purge_labels: "{{ swarm_purge_labels | default(false) | bool }}"
-          protected: "{{ preflight_plan.data_labels | default([]) }}"
-          managers: "{{ __managers }}"
+      monsterstack.swarm._controller:
+        call: container_data.protect
+        arguments:
+          node_changes:
+            specs: "{{ __cluster.specs }}"
+            purge_labels: "{{ swarm_purge_labels | default(false) | bool }}"
+            protected: "{{ preflight_plan.data_labels | default([]) }}"
+            managers: "{{ __managers }}"
       register: __protected
       run_once: true
       when: preflight_plan.exists
@@ -87,7 +89,9 @@
 
     - name: Save a copy of the data
       monsterstack.swarm._container_save:
-        tasks: "{{ item.tasks }}"
+        call: save
+        arguments:
+          tasks: "{{ item.tasks }}"
       loop: "{{ __protected.to_save | default([]) }}"
       loop_control: {label: "{{ item.node }}"}
       delegate_to: "{{ item.node }}"
@@ -285,13 +289,17 @@
   tasks:
     - name: Read each node's commands
       monsterstack.swarm._guest_commands:
-        stacks: "{{ preflight_guest_commands }}"
+        call: read
+        arguments:
+          stacks: "{{ preflight_guest_commands }}"
       register: __guests
       no_log: true
 
     - name: Write the newest commands
       monsterstack.swarm._guest_commands:
-        found: "{{ ansible_play_hosts | map('extract', hostvars, ['__guests', 'commands']) | flatten }}"
+        call: write
+        arguments:
+          found: "{{ ansible_play_hosts | map('extract', hostvars, ['__guests', 'commands']) | flatten }}"
       no_log: true
 
 # After the release, so that a repository that is down stops none.
@@ -321,10 +329,11 @@
 
     - name: Find what the backups leave out
       monsterstack.swarm._volume_backup:
-        command: preflight
-        take_over: "{{ data | default('') == 'lost' and not preflight_replace | default(false) }}"  # not for node_replace.yml
-        include: "{{ volume_backup_include | default([], true) }}"
-        exclude: "{{ volume_backup_exclude | default([], true) }}"
+        call: find_gaps
+        arguments:
+          take_over: "{{ data | default('') == 'lost' and not preflight_replace | default(false) }}"  # not for node_replace.yml
+          include: "{{ volume_backup_include | default([], true) }}"
+          exclude: "{{ volume_backup_exclude | default([], true) }}"
       register: __regathered
       tags: [stack, volume_backup]
 

@@ -48,5 +48,7 @@
   tasks:
     - name: Turn off the maintenance page of an interrupted move of a database
       monsterstack.swarm._database_reopen:
-        stack: "{{ __stack }}"
+        call: reopen
+        arguments:
+          stack: "{{ __stack }}"
       when: __stack in preflight_host.move_pages | default([])

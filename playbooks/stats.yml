@@ -15,9 +15,10 @@
 
     - name: Sample the containers
       monsterstack.swarm._containers:
-        operation: stats
-        stack: "{{ stack | default('') }}"
-        service: "{{ service | default('') }}"
+        call: read_stats
+        arguments:
+          stack: "{{ stack | default('') }}"
+          service: "{{ service | default('') }}"
       register: __containers
 
 - name: Show the table
@@ -26,9 +27,10 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Print each task's usage and limits
-      monsterstack.swarm._containers_report:
-        operation: stats
-        nodes: "{{ __nodes }}"
-        stack: "{{ stack | default('') }}"
-        service: "{{ service | default('') }}"
-        report: "{{ [__run.here, report | default('artifacts/stats.json') | expanduser] | path_join }}"
+      monsterstack.swarm._controller:
+        call: containers_report.print_stats
+        arguments:
+          nodes: "{{ __nodes }}"
+          stack: "{{ stack | default('') }}"
+          service: "{{ service | default('') }}"
+          report: "{{ [__run.here, report | default('artifacts/stats.json') | expanduser] | path_join }}"

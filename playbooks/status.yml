@@ -15,8 +15,10 @@
 
     - name: Read nodes, services, tasks and releases
       monsterstack.swarm._swarm_info:
-        drift: true
-        routes: {ca: "{{ __status_ca }}"}
+        call: read
+        arguments:
+          drift: true
+          routes: {ca: "{{ __status_ca }}"}
       vars:
         __skip_unreachable: true
       register: __swarm_status
@@ -28,9 +30,11 @@
     # Only where it is typed: some registries count each question as a pull, and some are slow.
     - name: Check the registries for newer images
       monsterstack.swarm._image_info:
-        references: "{{ __upstream | map(attribute='image') | zip(__upstream | map(attribute='tag')) | map('join', ':') | unique }}"
-        logins: "{{ __registries.logins }}"
-        within: 10
+        call: look_up
+        arguments:
+          references: "{{ __upstream | map(attribute='image') | zip(__upstream | map(attribute='tag')) | map('join', ':') | unique }}"
+          logins: "{{ __registries.logins }}"
+          within: 10
       register: __newest_images
       run_once: true
       vars:
@@ -42,7 +46,9 @@
     # The repository knows the backups of all nodes, also of one that is down.
     - name: Read the state of the backups
       monsterstack.swarm._volume_backup_info:
-        fail: false
+        call: read
+        arguments:
+          fail: false
       register: __backups
       when:
         - __has_backups
@@ -64,7 +70,8 @@
       when: not __has_updates or __swarm_status.left_out is defined
 
     - name: List the pending package updates
-      monsterstack.swarm._patches_info:
+      monsterstack.swarm._patches:
+        call: list_pending
       vars:
         __skip_unreachable: true
       register: __pending_patches
@@ -75,7 +82,9 @@
   vars_files: [vars/common.yml]
   tasks:
     - name: Print the status and write the status page
-      monsterstack.swarm._status_report:
-        managers: "{{ __managers }}"
-        template: "{{ playbook_dir }}/templates/status.html.j2"
-        page: "{{ [__run.here, page | default('artifacts/status.html') | expanduser] | path_join }}"
+      monsterstack.swarm._controller:
+        call: status_report.print_status
+        arguments:
+          managers: "{{ __managers }}"
+          template: "{{ playbook_dir }}/templates/status.html.j2"
+          page: "{{ [__run.here, page | default('artifacts/status.html') | expanduser] | path_join }}"

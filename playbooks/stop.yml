@@ -14,16 +14,20 @@
   vars_files: [vars/common.yml]
   pre_tasks:
     - name: Protect the data outside volumes
-      monsterstack.swarm._container_data:
-        stack: "{{ __stack }}"
-        services: "{{ __run.services or omit }}"
-        jobs: false
+      monsterstack.swarm._controller:
+        call: container_data.protect
+        arguments:
+          stack: "{{ __stack }}"
+          services: "{{ __run.services or omit }}"
+          jobs: false
       register: __protected
 
     - name: Save a copy of the data
       monsterstack.swarm._container_save:
-        tasks: "{{ item.tasks }}"
-        required: true  # stopping deletes the containers
+        call: save
+        arguments:
+          tasks: "{{ item.tasks }}"
+          required: true  # stopping deletes the containers
       loop: "{{ __protected.to_save | default([]) }}"
       loop_control: {label: "{{ item.node }}"}
       delegate_to: "{{ item.node }}"

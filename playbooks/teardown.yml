@@ -15,22 +15,21 @@
   become: true
   gather_facts: false
   vars_files: [vars/common.yml]
-  module_defaults:
-    monsterstack.swarm._stack_absent:
-      keep_secrets: "{{ __inputs.unread != '' }}"  # only the definition says which of them exist nowhere else
-      # A node that was down during an earlier teardown still has that stack's images.
-      built: "{{ __nodes | map('extract', hostvars, ['preflight_host', 'sources']) | select('defined') | combine | list }}"
   pre_tasks:
     - name: Protect the data outside volumes
-      monsterstack.swarm._container_data:
-        stack: "{{ omit if swarm | default(false) | bool else __stack }}"
-        mode: "{{ 'delete' if volumes | default(false) | bool else 'remove' }}"
+      monsterstack.swarm._controller:
+        call: container_data.protect
+        arguments:
+          stack: "{{ omit if swarm | default(false) | bool else __stack }}"
+          mode: "{{ 'delete' if volumes | default(false) | bool else 'remove' }}"
       register: __protected
 
     - name: Save a copy of the data
       monsterstack.swarm._container_save:
-        tasks: "{{ item.tasks }}"
-        required: true
+        call: save
+        arguments:
+          tasks: "{{ item.tasks }}"
+          required: true
       loop: "{{ __protected.to_save | default([]) }}"
       loop_control: {label: "{{ item.node }}"}
       delegate_to: "{{ item.node }}"
@@ -43,6 +42,9 @@
         stack_name: "{{ __stack }}"
         stack_keep_volumes: "{{ not volumes | default(false) | bool }}"
         stack_alone: "{{ swarm | default(false) | bool }}"  # the swarm would take the stacks of others with it
+        __stack_keeps_secrets: "{{ __inputs.unread != '' }}"  # only the definition says which of them exist nowhere else
+        # A node that was down during an earlier teardown still has that stack's images.
+        __stack_built_images: "{{ __nodes | map('extract', hostvars, ['preflight_host', 'sources']) | select('defined') | combine | list }}"
 
 - name: Remove its volumes
   hosts: managers:~(managers|workers)$
@@ -66,10 +68,9 @@
       ansible.builtin.import_role:
         name: monsterstack.swarm.stack
         tasks_from: remove_data.yml
-      module_defaults:
-        monsterstack.swarm._stack_absent:
-          images: "{{ [] if swarm | default(false) | bool else __removed.unused | default([]) | select('in', preflight_host.images | default([])) }}"
       vars:
+        __stack_unused_images: "{{ [] if swarm | default(false) | bool else __removed.unused | default([])
+          | select('in', preflight_host.images | default([])) }}"
         stack_name: "{{ __stack }}"
         stack_host_info: "{{ preflight_host | default({}) }}"
         # The play before is passed over where no manager was found, and every refusal stands in it.
@@ -78,10 +79,12 @@
 
     - name: Let the registry's unused images expire
       monsterstack.swarm._registry_expire:
-        address: "{{ __run.registry }}"
-        torn_down: "{{ __removed.retired }}"
-        keep_days: "{{ registry_keep_days | default(omit) }}"
-        remove: "{{ false if 'guest_project' in groups else registry_auto_prune | default(omit) }}"
+        call: expire
+        arguments:
+          address: "{{ __run.registry }}"
+          torn_down: "{{ __removed.retired }}"
+          keep_days: "{{ registry_keep_days | default(omit) }}"
+          remove: "{{ false if 'guest_project' in groups else registry_auto_prune | default(omit) }}"
       when:
         - not swarm | default(false) | bool and stack_volumes_removed.left is defined
         - "'registry_data' in preflight_host.volumes | default([], true)"

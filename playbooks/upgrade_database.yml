@@ -16,10 +16,6 @@
     __database: "{{ __stack }}_{{ service }}"
     __node: "{{ __cluster.by_hostname[__located.hostname] }}"
     __services: "{{ __located.clients + [__database] }}"
-  module_defaults:
-    monsterstack.swarm._database_upgrade:
-      stack: "{{ __stack }}"
-      service: "{{ service }}"
   tasks:
     - name: Upgrade the stack postgres
       when: __stack == 'postgres'
@@ -32,14 +28,17 @@
 
     - name: Find the service
       monsterstack.swarm._database_upgrade:
-        state: located
-        document: "{{ __compose_draft }}"
-        is_plain: "{{ __plain_stack | length > 0 }}"
+        call: locate
+        arguments:
+          stack: "{{ __stack }}"
+          service: "{{ service }}"
+          document: "{{ __compose_draft }}"
+          is_plain: "{{ __plain_stack | length > 0 }}"
       register: __located
 
     - name: Check that the release would pass
-      monsterstack.swarm._upgrade_release:
-        trial: true
+      monsterstack.swarm._controller:
+        call: further_releases.check_upgraded
       when: not __located.is_interrupted
 
     - name: Lock the stack
@@ -56,16 +55,21 @@
 
     - name: Find the service again under the lock
       monsterstack.swarm._database_upgrade:
-        state: located
-        document: "{{ __compose_draft }}"
-        is_plain: "{{ __plain_stack | length > 0 }}"
+        call: locate
+        arguments:
+          stack: "{{ __stack }}"
+          service: "{{ service }}"
+          document: "{{ __compose_draft }}"
+          is_plain: "{{ __plain_stack | length > 0 }}"
       register: __located
 
     - name: Check the versions and the disk
       monsterstack.swarm._database_upgrade:
-        state: planned
-        earlier: "{{ __located }}"
-        logins: "{{ __every_login }}"
+        call: plan
+        arguments:
+          service: "{{ service }}"
+          earlier: "{{ __located }}"
+          logins: "{{ __every_login }}"
       delegate_to: "{{ __node }}"
       register: __planned
 
@@ -79,15 +83,19 @@
 
     - name: Start the new server on a copy that an earlier run has made
       monsterstack.swarm._database_upgrade:
-        state: switched
-        earlier: "{{ __planned }}"
+        call: switch
+        arguments:
+          stack: "{{ __stack }}"
+          service: "{{ service }}"
+          earlier: "{{ __planned }}"
       when: __planned.volumes | length == 0
 
     - name: Start the services
       monsterstack.swarm._volume_services:
-        state: started
-        services: "{{ __services }}"
-        first: ["{{ __database }}"]
+        call: start
+        arguments:
+          services: "{{ __services }}"
+          first: ["{{ __database }}"]
 
     - name: Unlock the stack
       monsterstack.swarm._stack_lock:
@@ -95,5 +103,6 @@
         state: released
 
     - name: Release the stack file
-      monsterstack.swarm._upgrade_release:
+      monsterstack.swarm._controller:
+        call: further_releases.release_upgraded
       when: not ansible_check_mode

@@ -21,7 +21,9 @@
       block:
         - name: Run the job in this node's member
           monsterstack.swarm._pgcluster:
-            command: "{{ __job }}"
+            call: execute
+            arguments:
+              command: "{{ __job }}"
           register: __postgres
       rescue:
         - name: Go on with the volumes, and fail afterwards
@@ -32,21 +34,25 @@
     # Also finds the nodes that respond, before one of them is chosen.
     - name: Run the backup job on every node
       monsterstack.swarm._volume_backup:
-        command: run
-        jobs: "{{ [__job] if __job in ['backup', 'drill'] else [] }}"
+        call: run
+        arguments:
+          jobs: "{{ [__job] if __job in ['backup', 'drill'] else [] }}"
       register: __ran
 
     - name: Apply the retention
       monsterstack.swarm._volume_backup:
-        command: run
-        jobs: [prune]
+        call: run
+        arguments:
+          jobs: [prune]
       register: __pruned
       run_once: true
       when: __job == 'prune'
 
     - name: List the snapshots
       monsterstack.swarm._volume_backup_info:
-        volumes: false
+        call: read
+        arguments:
+          volumes: false
       register: __repository
       run_once: true
       when: __job == 'list'

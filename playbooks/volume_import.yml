@@ -33,20 +33,22 @@
 
     - name: Find the volume and its services
       monsterstack.swarm._volume_import:
-        state: located
-        stack:
-          name: "{{ __stack }}"
-          document: "{{ __compose_draft }}"
-          volumes: "{{ __inputs.volumes }}"
-          volume: "{{ volume | string }}"
+        call: locate
+        arguments:
+          stack:
+            name: "{{ __stack }}"
+            document: "{{ __compose_draft }}"
+            volumes: "{{ __inputs.volumes }}"
+            volume: "{{ volume | string }}"
       register: __located
       delegate_to: "{{ preflight_plan.primary }}"
       run_once: true
 
     - name: Inspect the source on the controller
       monsterstack.swarm._volume_import:
-        state: measured
-        source: "{{ __source }}"
+        call: measure
+        arguments:
+          source: "{{ __source }}"
       register: __measured
       delegate_to: localhost
       become: false
@@ -57,9 +59,10 @@
 
     - name: Inspect each node's data
       monsterstack.swarm._volume_import:
-        state: inspected
-        target: "{{ __located.target }}"
-        source: "{{ __source if not __is_local and node | default(inventory_hostname) == inventory_hostname else '' }}"
+        call: inspect
+        arguments:
+          target: "{{ __located.target }}"
+          source: "{{ __source if not __is_local and node | default(inventory_hostname) == inventory_hostname else '' }}"
       register: __inspected
 
     - name: Decide which node gets the data
@@ -102,14 +105,17 @@
 
             - name: Write the tar file
               monsterstack.swarm._volume_import:
-                state: packed
-                source: "{{ __source }}"
-                fingerprint: "{{ __measured.contents.fingerprint }}"
-                file: "{{ __unpacked }}/data.tar"
+                call: pack
+                arguments:
+                  source: "{{ __source }}"
+                  fingerprint: "{{ __measured.contents.fingerprint }}"
+                  file: "{{ __unpacked }}/data.tar"
 
         - name: Create the folder on the shared storage
           monsterstack.swarm._stack_data:
-            folders: "{{ __located.target.new_folders }}"
+            call: prepare
+            arguments:
+              folders: "{{ __located.target.new_folders }}"
           when: __own | length > 0 and __located.target.new_folders | length > 0
 
         - name: Stop the services and exchange the data
@@ -117,9 +123,10 @@
       always:
         - name: Remove the scratch volumes
           monsterstack.swarm._volume_restore:
-            state: discarded
-            volumes: "{{ __own }}"
-            refresh: "{{ __plan.remote }}"
+            call: discard
+            arguments:
+              volumes: "{{ __own }}"
+              refresh: "{{ __plan.remote }}"
           when: __own | length > 0 or __plan.remote | length > 0
 
         - name: Remove the tar file on the controller

@@ -42,7 +42,9 @@
 
     - name: Reject an instance that strangers could get the data from
       monsterstack.swarm._instance_openings:
-        stack: "{{ __stack }}"
+        call: check
+        arguments:
+          stack: "{{ __stack }}"
       delegate_to: "{{ preflight_plan.primary }}"
       run_once: true
 
@@ -67,7 +69,9 @@
 
     - name: List the databases of the stack postgres
       monsterstack.swarm._pgcluster:
-        command: status
+        call: execute
+        arguments:
+          command: status
       register: __postgres
       when: __keys | length > 0
 

@@ -17,12 +17,6 @@
   vars:
     __own: "{{ __plan.hosts[inventory_hostname] | default([]) }}"
     __unpacked: "{{ __run.folders.backups }}/.restored"
-    __archives: &archives
-      stack: "{{ __stack }}"
-      folder: "{{ __run.folders.backups }}"
-      local_dir: "{{ __unpacked }}"
-      credentials_dir: "{{ credentials_folder }}"
-      keys: "{{ __backup_keys }}"
   tasks:
     - name: Leave out hosts that are not in the cluster
       ansible.builtin.meta: end_host
@@ -30,21 +24,26 @@
 
     - name: Find each node's volumes
       monsterstack.swarm._volume_restore:
-        state: found
+        call: find
       register: __found
 
     - name: List the snapshots, and the services that mount volumes
       monsterstack.swarm._volume_backup_info:
-        snapshots: "{{ archive is not defined }}"
+        call: read
+        arguments:
+          snapshots: "{{ archive is not defined }}"
       register: __listed
       delegate_to: "{{ preflight_plan.primary }}"
       run_once: true
 
     - name: Read the archive
-      monsterstack.swarm._sealed_archive:
-        <<: *archives
-        archives: "{{ archive }}"
-        state: read
+      monsterstack.swarm._controller:
+        call: archive.read
+        arguments:
+          archives: "{{ archive }}"
+          folder: "{{ __run.folders.backups }}"
+          local_dir: "{{ __unpacked }}"
+          keys: "{{ __backup_keys }}"
       register: __opened
       run_once: true
       when: archive is defined
@@ -85,17 +84,19 @@
       when: __plan.hosts | length > 0
       block:
         - name: Unpack the volumes on the controller
-          monsterstack.swarm._sealed_archive:
-            <<: *archives
-            state: unpacked
-            archives: "{{ __opened.archives | map(attribute='path') }}"
-            members: "{{ __plan.hosts.values() | flatten | map(attribute='file') }}"
+          monsterstack.swarm._controller:
+            call: archive.unpack
+            arguments:
+              archives: "{{ __opened.archives | map(attribute='path') }}"
+              members: "{{ __plan.hosts.values() | flatten | map(attribute='file') }}"
+              local_dir: "{{ __unpacked }}"
+              keys: "{{ __backup_keys }}"
           run_once: true
           when: archive is defined and not ansible_check_mode
 
         - name: Read the passwords that the databases must keep
           monsterstack.swarm._database_password:
-            step: described
+            call: describe
           register: restore_passwords
           delegate_to: "{{ preflight_plan.primary }}"
           run_once: true
@@ -107,9 +108,10 @@
       always:
         - name: Remove the scratch volumes
           monsterstack.swarm._volume_restore:
-            state: discarded
-            volumes: "{{ __own }}"
-            refresh: "{{ __plan.remote }}"
+            call: discard
+            arguments:
+              volumes: "{{ __own }}"
+              refresh: "{{ __plan.remote }}"
           when: __own | length > 0 or __plan.remote | length > 0
 
         - name: Remove the unencrypted copies on the controller

@@ -19,19 +19,23 @@
   tasks:
     - name: Find the file in the snapshots
       monsterstack.swarm._volume_file:
-        stack: "{{ __stack }}"
-        path: "{{ __path }}"
-        service: "{{ service | default('') }}"
-        choice:
-          snapshot: "{{ snapshot | default('') | string }}"
-          from_cluster: "{{ from_cluster | default('') | string }}"
+        call: locate
+        arguments:
+          stack: "{{ __stack }}"
+          path: "{{ __path }}"
+          service: "{{ service | default('') }}"
+          choice:
+            snapshot: "{{ snapshot | default('') | string }}"
+            from_cluster: "{{ from_cluster | default('') | string }}"
       register: __located
 
     - name: Write the file
       monsterstack.swarm._volume_file:
-        stack: "{{ __stack }}"
-        path: "{{ __path }}"
-        file: "{{ __located.file }}"
+        call: restore
+        arguments:
+          stack: "{{ __stack }}"
+          path: "{{ __path }}"
+          file: "{{ __located.file }}"
       delegate_to: "{{ __cluster.by_hostname[__located.hostname] }}"
       register: __written
 

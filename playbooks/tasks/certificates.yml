@@ -2,7 +2,9 @@
 # After a release of the edge, or of a stack with new host names.
 - name: Wait for the certificates from the ACME server
   monsterstack.swarm._certificate_wait:
-    names: "{{ __ordered }}"
+    call: wait
+    arguments:
+      names: "{{ __ordered }}"
   vars:
     __ordered: "{{ lookup('monsterstack.swarm._edge_names', 'first_orders') }}"
   register: __first_certificates

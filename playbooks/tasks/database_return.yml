@@ -3,9 +3,10 @@
 # its old server runs again with its data. A new server that may have accepted a write stays instead.
 - name: Read the way back
   monsterstack.swarm._database_upgrade:
-    stack: "{{ __stack }}"
-    service: "{{ __returning }}"
-    state: found
+    call: find_way_back
+    arguments:
+      stack: "{{ __stack }}"
+      service: "{{ __returning }}"
   register: __way
 
 - name: Take the way back
@@ -13,28 +14,32 @@
   block:
     - name: Stop the database
       monsterstack.swarm._volume_services:
-        state: stopped
-        services: ["{{ __stack }}_{{ __returning }}"]
+        call: stop
+        arguments:
+          services: ["{{ __stack }}_{{ __returning }}"]
 
     - name: Move the old data back
       monsterstack.swarm._volume_restore:
-        state: returned
-        volumes: "{{ __way.volumes }}"
+        call: take_back
+        arguments:
+          volumes: "{{ __way.volumes }}"
       delegate_to: "{{ __cluster.by_hostname[__way.hostname] if __way.hostname is defined else inventory_hostname }}"
       register: __returned
 
     - name: Give the database the image for its data
       monsterstack.swarm._database_upgrade:
-        stack: "{{ __stack }}"
-        service: "{{ __returning }}"
-        state: settled
-        earlier: "{{ __returned }}"
+        call: settle
+        arguments:
+          stack: "{{ __stack }}"
+          service: "{{ __returning }}"
+          earlier: "{{ __returned }}"
 
     - name: Start the database
       monsterstack.swarm._volume_services:
-        state: started
-        services: ["{{ __stack }}_{{ __returning }}"]
-        first: ["{{ __stack }}_{{ __returning }}"]
+        call: start
+        arguments:
+          services: ["{{ __stack }}_{{ __returning }}"]
+          first: ["{{ __stack }}_{{ __returning }}"]
 
     - name: Print why the new version stays
       monsterstack.swarm.say:

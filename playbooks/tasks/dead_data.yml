@@ -10,7 +10,9 @@
 
 - name: Pin the volumes to their new nodes
   monsterstack.swarm._stack_data:
-    labels: "{{ __placed.homes.pins }}"
+    call: prepare
+    arguments:
+      labels: "{{ __placed.homes.pins }}"
   when: __placed.homes.pins | length > 0
 
 - name: Decide which volumes are restored

@@ -10,8 +10,10 @@
 
 - name: List the snapshots
   monsterstack.swarm._volume_backup_info:
-    volumes: false
-    fail: false
+    call: read
+    arguments:
+      volumes: false
+      fail: false
   delegate_to: "{{ __dead.lister }}"
   register: __snapshots
   when:

@@ -17,11 +17,13 @@
     # One node after the other, so that each image is pushed once.
     - name: Push the nodes' copies
       monsterstack.swarm._registry_refill:
-        images: "{{ __needed.images }}"
-        exact: "{{ __needed.exact }}"
-        address: "{{ __run.registry }}"
-        username: "{{ __every_login[-1].username }}"
-        password: "{{ __every_login[-1].password }}"
+        call: refill
+        arguments:
+          images: "{{ __needed.images }}"
+          exact: "{{ __needed.exact }}"
+          address: "{{ __run.registry }}"
+          username: "{{ __every_login[-1].username }}"
+          password: "{{ __every_login[-1].password }}"
       loop: "{{ __dead.hosts }}"
       delegate_to: "{{ item }}"
       register: __pushed
@@ -58,11 +60,13 @@
 
     - name: Look up the new images
       monsterstack.swarm._registry_refill:
-        images: "{{ __followed.rebuilds }}"
-        rebuilt: true
-        address: "{{ __run.registry }}"
-        username: "{{ __every_login[-1].username }}"
-        password: "{{ __every_login[-1].password }}"
+        call: refill
+        arguments:
+          images: "{{ __followed.rebuilds }}"
+          rebuilt: true
+          address: "{{ __run.registry }}"
+          username: "{{ __every_login[-1].username }}"
+          password: "{{ __every_login[-1].password }}"
       register: __built
 
     - name: Record the new images' digests

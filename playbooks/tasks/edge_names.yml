@@ -58,7 +58,9 @@
 # Before the stack's release, which requests its routes. certificates.yml prints the result.
 - name: Wait for the certificates from the ACME server
   monsterstack.swarm._certificate_wait:
-    names: "{{ __ordered }}"
+    call: wait
+    arguments:
+      names: "{{ __ordered }}"
   vars:
     __ordered: "{{ lookup('monsterstack.swarm._edge_names', 'ordered') }}"
   register: preflight_new_certificates

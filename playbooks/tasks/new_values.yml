@@ -13,10 +13,11 @@
       | selectattr('value.drift', 'contains', 'image') | map(attribute='key'))) | unique }}"
 
 - name: Generate new secrets, and keep the deployed ones
-  monsterstack.swarm._renewed_secrets:
-    folder: "{{ credentials_folder }}"
-    stack: "{{ __stack }}"
-    instance: "{{ __instance }}"
-    names: "{{ __inputs.renewable }}"
-    given: "{{ __inputs.given_secrets }}"
-    state: begun
+  monsterstack.swarm._controller:
+    call: renewed_secrets.begin
+    arguments:
+      folder: "{{ credentials_folder }}"
+      stack: "{{ __stack }}"
+      instance: "{{ __instance }}"
+      names: "{{ __inputs.renewable }}"
+      given: "{{ __inputs.given_secrets }}"

@@ -1,7 +1,9 @@
 ---
 - name: Read the state of PostgreSQL
   monsterstack.swarm._pgcluster:
-    command: status
+    call: execute
+    arguments:
+      command: status
   vars:
     __skip_unreachable: true
   register: __postgres_status

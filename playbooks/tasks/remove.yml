@@ -1,8 +1,10 @@
 ---
 - name: Move PostgreSQL's primary off the node
   monsterstack.swarm._pgcluster:
-    command: leave
-    request: {for_good: true}
+    call: execute
+    arguments:
+      command: leave
+      request: {for_good: true}
   delegate_to: "{{ item }}"
   loop: "{{ [] if __force else __alive | map(attribute='name') | select('in', __cluster.postgres) }}"
 

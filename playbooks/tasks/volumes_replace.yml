@@ -1,14 +1,18 @@
 ---
 # For volume_restore.yml, volume_import.yml and volume_load.yml. __own is this host's part of __plan, and __unpacked has its tar files.
 - name: Protect the data outside volumes
-  monsterstack.swarm._container_data:
-    services: "{{ __plan.stop }}"
+  monsterstack.swarm._controller:
+    call: container_data.protect
+    arguments:
+      services: "{{ __plan.stop }}"
   register: __protected
   run_once: true
 
 - name: Save a copy of the data
   monsterstack.swarm._container_save:
-    tasks: "{{ item.tasks }}"
+    call: save
+    arguments:
+      tasks: "{{ item.tasks }}"
   loop: "{{ __protected.to_save | default([]) }}"
   loop_control: {label: "{{ item.node }}"}
   delegate_to: "{{ item.node }}"
@@ -35,20 +39,23 @@
 
 - name: Fill the scratch volumes, while the services run
   monsterstack.swarm._volume_restore:
-    state: staged
-    volumes: "{{ __own }}"
-    passwords: "{{ restore_passwords.volumes | default(omit) }}"
+    call: stage
+    arguments:
+      volumes: "{{ __own }}"
+      passwords: "{{ restore_passwords.volumes | default(omit) }}"
   when: __own | length > 0
 
 - name: Stop the services
   monsterstack.swarm._volume_services:
-    state: stopped
-    services: "{{ __plan.stop }}"
+    call: stop
+    arguments:
+      services: "{{ __plan.stop }}"
   delegate_to: "{{ preflight_plan.primary }}"
   run_once: true
 
 - name: Move the new data in, and any present data aside
   monsterstack.swarm._volume_restore:
-    state: replaced
-    volumes: "{{ __own }}"
+    call: replace
+    arguments:
+      volumes: "{{ __own }}"
   when: __own | length > 0

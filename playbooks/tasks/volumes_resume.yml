@@ -2,9 +2,10 @@
 # After volumes_replace.yml.
 - name: Start the services
   monsterstack.swarm._volume_services:
-    state: started
-    services: "{{ __plan.start }}"
-    first: "{{ __plan.first | default(omit) }}"
+    call: start
+    arguments:
+      services: "{{ __plan.start }}"
+      first: "{{ __plan.first | default(omit) }}"
   register: __started
   delegate_to: "{{ preflight_plan.primary }}"
   run_once: true

@@ -10,7 +10,8 @@ from ..module_utils.stackfile.gate import Privacy
 from ..plugin_utils.output import printing, questions
 from ..plugin_utils.preflight.context import OURS, Context
 from ..plugin_utils.preflight.skip_checks import skip_checks
-from ..plugin_utils.release import further_run, opening
+from ..plugin_utils.release import opening
+from ..plugin_utils.release.further_run import FurtherRun
 from ..plugin_utils.release.stack_role import StackAction
 from ..plugin_utils.stackfile.selection import entry_of
 
@@ -82,8 +83,8 @@ class ActionModule(StackAction):
             return {}
         typed = self.variables["hostvars"]["localhost"]["preflight_command_line"]["typed"]
         show = partial(printing.say, self._display, quoted=True)
-        values, own = self._context.values, [*typed, *PLAIN]
-        if not further_run.run("open", show, values=values, own=own, stack=self._stack, **PLAIN):
+        variables = {"stack": self._stack, **PLAIN}
+        if not FurtherRun("open", self._context.values, variables, [*typed, *PLAIN]).succeeds(show):
             raise ValueError(f"The release is good, but the site of {self._stack} has not opened.")
         return {"changed": True}
 

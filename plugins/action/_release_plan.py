@@ -286,7 +286,8 @@ class ActionModule(StackAction):
 
     def _digest_of(self, image: str) -> str:
         """Resolve an image as the edge's release does, with the manager's login."""
-        result = self.call("monsterstack.swarm._image_info", references=[image])
+        arguments = {"references": [image]}
+        result = self.call("monsterstack.swarm._image_info", call="look_up", arguments=arguments)
         return "" if result.get("failed") else str(result["images"][0]["digest"] or "")
 
     def _stage(self, stage: StageCall, pending: Sequence[Mapping[str, Any]] = ()) -> bool:

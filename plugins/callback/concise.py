@@ -41,10 +41,11 @@ from ..plugin_utils.output.closed_pipe import discard_output_once_closed
 from ..plugin_utils.output.subcommand_advice import reworded
 from ..plugin_utils.output.subcommands import Invocation
 from ..plugin_utils.runtime import left_out
+from ..plugin_utils.runtime.controller_calls import call_of
 
 COUNTERS = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
-# These actions run as a manager for its variables, but write only the project's files.
-ON_CONTROLLER = ("_project_add", "_project_backups", "_project_staging", "_credentials_export")
+# The calls in these files run as a manager for its variables, but write only the project's files.
+ON_CONTROLLER = ("project_additions.", "project_backups.", "credentials_export.")
 BRIEF_PLAYBOOKS = ("deploy.yml", "rolling_update.yml", "rollback.yml", "open.yml")
 
 
@@ -98,7 +99,7 @@ class Concise(heartbeat.CallbackModule):
         elif answer.get("changed") and not self._quiet:
             verb = "would change" if result.task.check_mode else "changed"
             title = heartbeat.short_title(result.task)
-            place = "localhost" if action in ON_CONTROLLER else host
+            place = "localhost" if call_of(result.task).startswith(ON_CONTROLLER) else host
             self._changed.setdefault(f"{title}: {verb}", []).append(place)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:

@@ -21,7 +21,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils.backup import instance_data, releases, report, restores, timers
+from ..module_utils.backup import releases, report, restores, timers
 from ..module_utils.engine import transient
 from ..module_utils.hosts import engine_plan as engine
 from ..module_utils.hosts import firewall, packages
@@ -58,7 +58,6 @@ class FilterModule:
             "_held": held,
             "_import_plan": imports.plan_from_results,
             "_is_transient": transient.is_transient,
-            "_load_plan": load_plan,
             "_local_address": addresses.local_address,
             "_maintenance_page": maintenance_page,
             "_node_addresses": node_addresses,
@@ -84,7 +83,7 @@ class FilterModule:
 
 
 def backup_gaps(results: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Warn of data without a backup, from each host's result of _volume_backup's preflight."""
+    """Warn of data without a backup, from each host's result of _volume_backup's find_gaps."""
     gaps = report.check_gaps({host: result.get("gaps", []) for host, result in results.items()})
     return [f"WARNING {gap.with_rule()}" for gap in gaps]
 
@@ -140,14 +139,6 @@ def firewall_rules(nodes: list[str], **more: Any) -> str:
 def held(text: str, holds: Mapping[str, Mapping[str, Any]]) -> str:
     """Return the stack file with the settings that its services have while a node is down."""
     return held_text(text, {name: Hold(**hold) for name, hold in holds.items()})
-
-
-def load_plan(
-    origin: Api, request: Api, volumes: Api, hosts: Api, found: Api, snapshots: list[Api]
-) -> dict[str, Any]:
-    """Plan a `volume load`: which backups of the stack `origin` are restored into an instance."""
-    planner = partial(instance_data.plan, instance_data.Origin(**origin))
-    return restores.plan_from_results(request, volumes, hosts, found, snapshots, [], planner)
 
 
 def maintenance_page(

@@ -7,7 +7,7 @@ name: _stack_name
 short_description: "[PRIVATE] The name of the stack that was asked for"
 description:
   - Takes the variable C(stack), or the first of the list C(stacks) that is not C(edge).
-  - C(_command_line) refuses a C(stack) that is no name.
+  - C(command_line.check) refuses a C(stack) that is no name.
 options:
   _terms:
     description: The name where neither is set.

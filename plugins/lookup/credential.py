@@ -32,7 +32,7 @@ options:
     default: [ascii_letters, digits]
   outgoing:
     description:
-      - Return the old values that C(_renewed_secrets) is replacing, and create
+      - Return the old values that C(rotate_secrets.yml) is replacing, and create
         nothing.
     type: bool
     default: false

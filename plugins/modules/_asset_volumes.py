@@ -1,3 +1,4 @@
+#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -24,7 +25,7 @@ import platform
 import shutil
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
@@ -32,8 +33,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.engine import image_files, private_files
 from ..module_utils.engine.calls import Calls, Changed
 from ..module_utils.engine.client import Engine, EngineError
-from ..module_utils.engine.pulls import pull_image
-from ..module_utils.engine.signatures import CallError, Secret
+from ..module_utils.engine.pulls import Login, pull_image
+from ..module_utils.engine.signatures import CallError
 from ..module_utils.model.asset_exchange import AssetExchange
 from ..module_utils.stackfile import mounts
 
@@ -41,15 +42,6 @@ STACK = "com.docker.stack.namespace"
 COPY_SECONDS = 300
 
 calls = Calls()
-
-
-@dataclass(frozen=True)
-class Login:
-    """A registry's login for pulls. It is not stored on the node."""
-
-    address: str
-    username: str
-    password: Secret[str]
 
 
 class UnfitError(Exception):
@@ -154,7 +146,7 @@ class Node:
         engine, path = self._engine, f"/volumes/{volume}"
         if not ((found := engine.find(path)) and any(Path(found["Mountpoint"]).iterdir())):
             if not engine.find(f"/images/{image}/json"):
-                pull_image(engine, image, [asdict(login) for login in self._logins])
+                pull_image(engine, image, self._logins)
             found = engine.post("/volumes/create", {"Name": volume, "Labels": self._labels})
             mount = {"Type": "volume", "Source": volume, "Target": self._exchange.folder}
             try:

@@ -1,3 +1,4 @@
+#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -18,7 +19,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -149,10 +150,9 @@ def plan(engine: Engine, *, service: str, earlier: Located, logins: Sequence[Log
     present, wanted = earlier.old, earlier.new
     with failures_of(service):
         progress.event(f"pulling {wanted.image}")
-        entries = [asdict(login) for login in logins]
-        pull_image(engine, wanted.image, entries)
+        pull_image(engine, wanted.image, logins)
         if not engine.find(f"/images/{present.image}/json"):
-            pull_image(engine, present.image, entries)
+            pull_image(engine, present.image, logins)
         return _plan_copy(engine, earlier)
 
 

@@ -19,7 +19,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 import json
 import os
 from collections.abc import Collection, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
@@ -32,7 +32,7 @@ from ..module_utils.credential.plan import REGISTRY
 from ..module_utils.engine.calls import Calls, Changed
 from ..module_utils.engine.client import Engine, EngineError, epoch
 from ..module_utils.engine.host import STACK_LABEL
-from ..module_utils.engine.pulls import pull_image
+from ..module_utils.engine.pulls import Login, pull_image
 from ..module_utils.engine.recovery_record import PLACEHOLDER
 from ..module_utils.engine.signatures import Secret
 from ..module_utils.engine.waiting import wait_until
@@ -49,13 +49,6 @@ STOP_SECONDS = 600
 ERRORS = (BackupError, EngineError, OSError)
 
 calls = Calls()
-
-
-@dataclass(frozen=True)
-class Login:
-    address: str
-    username: str
-    password: Secret[str]
 
 
 @dataclass(frozen=True)
@@ -184,7 +177,7 @@ def create_container(
 ) -> None:
     """Create a container of the service with only that mount, and leave the mount empty."""
     if not engine.find(f"/images/{spec['Image']}/json"):
-        pull_image(engine, spec["Image"], [asdict(login) for login in logins])
+        pull_image(engine, spec["Image"], logins)
     own = [mount for mount in spec["Mounts"] if mounts.normal(mount.get("Source", "")) == name]
     body = {
         "Image": spec["Image"],

@@ -1,3 +1,4 @@
+#!/usr/bin/python
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 
@@ -17,9 +18,9 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 import shutil
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 from ansible.module_utils.basic import AnsibleModule
@@ -146,21 +147,21 @@ def pull_standby(
     `images` are name@digest, the most important first. They are a cache, so no change is
     reported, and a failed pull is only a problem.
     """
-    login = {"username": username, "password": password}
+    login = Login("", username, password)
     return Pulled([] if check_mode else pull_all(engine, images, login))
 
 
-def pull(engine: Engine, image: str, login: Mapping[str, str]) -> None:
+def pull(engine: Engine, image: str, login: Login) -> None:
     """Pull an image unless the node has it. Raises EngineError and OSError."""
     if engine.find(f"/images/{image}/json"):
         return
     disks = map(shutil.disk_usage, engine_folders(engine.get("/info")))
     if any(disk.free < disk.total * MIN_FREE_SHARE for disk in disks):
         raise OSError(f"less than {MIN_FREE_SHARE:.0%} of the disk is free")
-    pull_image(engine, image, [{**login, "address": references.registry_of(image)}])
+    pull_image(engine, image, [replace(login, address=references.registry_of(image))])
 
 
-def pull_all(engine: Engine, images: Sequence[str], login: Mapping[str, str]) -> list[str]:
+def pull_all(engine: Engine, images: Sequence[str], login: Login) -> list[str]:
     """Pull the images, and return the problems. Stop at one that would recur for every image."""
     problems = []
     for image in images:

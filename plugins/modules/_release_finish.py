@@ -26,8 +26,8 @@ options:
     type: dict
   registry:
     description:
-      - C(address), C(keep_days) and C(remove) as for C(_release_clean_up). With this option, the
-        call also starts that module's work on the manager.
+      - C(address), C(keep_days) and C(remove) as for C(_registry_expire). With this option, the
+        call also does the work of that module's C(start_clean_up) on the manager.
     type: dict
   call:
     description: Filled in by the action plugin.

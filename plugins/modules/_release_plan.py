@@ -38,7 +38,7 @@ EXAMPLES = "\n[]  # only for the roles and playbooks of this collection\n"
 
 RETURN = r"""
 work:
-  description: The C(ReleasePlan). Beside it are the results of C(_stack_release).
+  description: The C(ReleasePlan). Beside it are the results of the comparison.
   returned: success
   type: dict
 """

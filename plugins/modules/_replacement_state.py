@@ -24,7 +24,7 @@ from typing import Any
 from ..module_utils.engine import replacement_record, specs
 from ..module_utils.engine.calls import Calls, Changed
 from ..module_utils.engine.client import Engine, EngineError
-from ..module_utils.engine.replacement_record import DeadNode, LostData, Replacement, Time
+from ..module_utils.engine.replacement_record import DeadNode, LostData, Replacement
 from ..module_utils.model.api import Api
 from ..module_utils.nodes import drain
 from ..module_utils.records.stored import RELEASE_LABEL, Record
@@ -89,7 +89,7 @@ class Filled:
     """A volume or folder, with the `time` of its snapshot if it was restored."""
 
     name: str
-    time: Time | None = None
+    time: float | None = None
 
 
 @calls.add(supports_check_mode=True, failure=FAILURE)

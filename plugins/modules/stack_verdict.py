@@ -119,7 +119,7 @@ options:
         default: ''
   settled:
     description:
-      - What C(settled) of C(_stack_release) was a moment ago.
+      - What C(settled) of the release's comparison was a moment ago.
       - Unless it is empty or O(routes) is given, the action plugin returns it as it is and calls
         no manager.
     type: dict
@@ -139,7 +139,9 @@ seealso:
 EXAMPLES = r"""
 - name: See what runs before the deployment
   monsterstack.swarm._stack_release:
-    stack: shop
+    call: read
+    arguments:
+      stack: shop
   register: __before
 
 # ... deploy ...

@@ -21,8 +21,7 @@ from ansible.parsing.vault import VaultLib, VaultSecretsContext
 from ansible.playbook.play_context import PlayContext
 from ansible.playbook.role_include import IncludeRole
 from ansible.plugins.action import ActionBase
-from ansible.plugins.loader import action_loader, connection_loader
-from ansible.template import Templar
+from ansible.plugins.loader import connection_loader
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
@@ -169,21 +168,3 @@ def shared_ssh_command(action: ActionBase, host: str) -> list[bytes]:
 def host_variables(hostvars: Any, host: str) -> dict[str, Any]:
     """Return `hostvars[host]`, unevaluated."""
     return dict(hostvars.raw_get(host) if hasattr(hostvars, "raw_get") else hostvars[host])
-
-
-def run_action(
-    caller: ActionBase, name: str, args: Mapping[str, Any], templar: Templar
-) -> dict[str, Any]:
-    """Run another action within the caller's task, with the templar's variables."""
-    task = copy.copy(caller._task)
-    task.action, task.args = name, dict(args)
-    action = action_loader.get(
-        name,
-        task=task,
-        connection=caller._connection,
-        play_context=caller._play_context,
-        loader=caller._loader,
-        templar=templar,
-        shared_loader_obj=None,
-    )
-    return dict(action.run(task_vars=dict(templar.available_variables)))

@@ -88,7 +88,7 @@ systemctl restart docker:
     - plugins/module_utils/release/pins.py
     - plugins/module_utils/postgres/creation.py  # tests/unit/postgres/test_stack.py::test_no_cluster_is_created_while_data_may_still_exist
     - plugins/module_utils/recovery/plan.py  # tests/unit/recovery/test_recover.py::test_the_recovery_plan_contains_only_the_remaining_steps
-    - plugins/action/_replacement.py  # tests/unit/nodes/test_replacement.py::test_data_without_a_backup_needs_consent
+    - plugins/plugin_utils/calls/replacement.py  # tests/unit/nodes/test_replacement.py::test_data_without_a_backup_needs_consent
     - plugins/module_utils/volumes/lost_report.py  # tests/unit/nodes/test_replacement.py::test_data_waits_for_a_lost_repository_until_it_is_given_up
 -e dead:
   test: "tests/unit/nodes/test_dead_nodes.py::test_facts_are_gathered_from_a_node_declared_dead_if_it_responds"
@@ -116,7 +116,7 @@ systemctl restart docker:
 -e without:
   test: "tests/unit/backup/test_restore.py::test_starting_a_stack_empty_needs_the_without_variable_and_not_force"
   where:
-    - plugins/action/_recovery.py  # this and the next only after finding that PostgreSQL has no backup
+    - plugins/plugin_utils/calls/recovery.py  # this and the next only after finding that PostgreSQL has no backup
     - plugins/module_utils/recovery/plan.py
     - plugins/module_utils/backup/archive_restore.py
 -e new_credentials:

@@ -9,4 +9,5 @@
   gather_facts: false
   tasks:
     - name: Respond to the command's request
-      monsterstack.swarm._env_files:
+      monsterstack.swarm._controller:
+        call: env_files.respond

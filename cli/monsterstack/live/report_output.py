@@ -25,7 +25,7 @@ REGISTERED = {
     "_swarm_info": status.REGISTERED,
     "_volume_backup_info": cluster_reports.BACKUPS,
     "_pgcluster": postgres.REGISTERED,
-    "_patches_info": updates.REGISTERED,
+    "_patches": updates.REGISTERED,
     "_containers": cluster_reports.CONTAINERS,
 }
 TEMPLATE = BUNDLED / COLLECTION / "playbooks/templates/status.html.j2"

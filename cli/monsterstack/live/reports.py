@@ -149,18 +149,20 @@ class Run:
             if self._name == "logs":
                 values = {**self._request.values, "stack": self._stack}
                 count = int(values.pop("lines", self._request.command.variables["lines"].usual))
-                run("_containers", operation="logs", node=host.name, lines=count, **values)
+                selection = {**values, "node": host.name, "lines": count}
+                run("_containers", call="read_logs", arguments=selection)
             elif self._name == "releases" and host.is_manager:
                 results["_swarm_info"] = _read_releases(host, self._stack)
             elif self._name == "status" and reads:
                 if host.is_manager:
-                    answers = run("_swarm_info", drift=True, routes={"ca": reads.ca})["answers"]
+                    wanted = {"drift": True, "routes": {"ca": reads.ca}}
+                    answers = run("_swarm_info", call="read", arguments=wanted)["answers"]
                     if answers and reads.has_backups and self._reads_backups.acquire(False):
-                        run("_volume_backup_info", fail=False)
+                        run("_volume_backup_info", call="read", arguments={"fail": False})
                 if reads.has_postgres:
-                    run("_pgcluster", command="status")
+                    run("_pgcluster", call="execute", arguments={"command": "status"})
                 if reads.has_updates:
-                    run("_patches_info")
+                    run("_patches", call="list_pending")
         except NodeError as problem:
             if not (isinstance(problem, LateError) or UNREACHABLE.search(problem.message)):
                 raise

@@ -28,33 +28,6 @@ BUFFER = 1 << 20
 # A function that returns the decrypted stream of an encrypted file.
 Opener = Callable[[IO[bytes]], io.RawIOBase]
 
-# The option `keys` of the plugins that use archives, documented in doc_fragments/backup_keys.py.
-KEYS: dict[str, Any] = {
-    "type": "dict",
-    "no_log": False,
-    "options": {
-        "recipients": {"type": "list", "elements": "str", "default": []},
-        "identity_file": {"type": "path", "required": True},
-        "identity": {"type": "str", "no_log": True},
-        "key_file": {"type": "path", "required": True, "no_log": False},
-        "key": {"type": "str", "no_log": True},
-    },
-}
-# The options of sealed_archive.
-SPEC: dict[str, Any] = {
-    "state": {"type": "str", "choices": ["sealed", "opened", "read", "unpacked"], "required": True},
-    "folder": {"type": "path", "required": True},
-    "local_dir": {"type": "path"},
-    "credentials_dir": {"type": "path"},
-    "stack": {"type": "str"},
-    "manifest": {"type": "dict"},
-    "packed_variables": {"type": "list", "elements": "str", "default": []},
-    "keep": {"type": "int", "default": 0},
-    "archives": {"type": "list", "elements": "str"},
-    "members": {"type": "list", "elements": "str"},
-    "keys": KEYS,
-}
-
 
 class ArchiveError(Exception):
     """An error for the user; the text is a sentence without its full stop."""
@@ -69,7 +42,7 @@ def lacking(what: str, library: str) -> str:
 
 
 class Keys:
-    """The recipients and identities of archives, from the option KEYS.
+    """The recipients and identities of archives, from the fields of KeySources.
 
     A key file is read only when it is needed.
     """

@@ -159,7 +159,7 @@ def used_by(entry: Api, users: Sequence[Api]) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class Node:
-    """A host that responded. The last three are results of volume_restore's state `found`."""
+    """A host that responded. The last three are results of _volume_restore's `find`."""
 
     name: str
     hostname: str
@@ -170,7 +170,7 @@ class Node:
 
     @classmethod
     def of(cls, name: str, found: Api) -> Node:
-        """Read a host's result of the state `found`."""
+        """Read a host's result of `find`."""
         keys = ("hostname", "node_id", "volumes", "binds", "network")
         return cls(name, *(found[key] for key in keys))
 
@@ -205,7 +205,7 @@ class Request:
 
 @dataclass
 class Plan:
-    """`hosts`: the option `volumes` of volume_restore, by host. `remote`: volumes that other nodes
+    """`hosts`: the `volumes` for _volume_restore, by host. `remote`: volumes that other nodes
     may have cached. `stop` and `start` are services, of which `first` are the databases."""
 
     hosts: dict[str, list[dict[str, Any]]] = field(default_factory=dict)
@@ -246,7 +246,7 @@ def sources_of(snapshots: Sequence[Api]) -> list[Source]:
 
 
 def archived(archives: Sequence[Api]) -> list[Source]:
-    """Return the volumes in the result `archives` of sealed_archive."""
+    """Return the volumes in the result `archives` of archive.read."""
     return [
         Source(
             archive["path"].rpartition("/")[2],

@@ -19,6 +19,8 @@ from urllib.parse import unquote
 
 from ..engine.private_files import private
 
+# The folder on a node for the tar files on their way to the controller.
+TRANSIT_FOLDER = Path("/var/lib/monsterstack-swarm-archive")
 # A copy of changing files is made this often at most, and does not begin again after this time.
 COPIES, RETRY_SECONDS = 3, 60
 # A tar file with this comment has a dump in this folder. A volume's own files cannot pass for one.

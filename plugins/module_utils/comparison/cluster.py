@@ -1,9 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compares a stack file, or a recorded release, with one snapshot of the cluster.
-
-Options and results have the names that the module stack_release documents.
-"""
+"""Compares a stack file, or a recorded release, with one snapshot of the cluster."""
 
 from __future__ import annotations
 
@@ -69,7 +66,7 @@ from . import asset_exchanges, mount_points
 
 Changes = dict[str, changes.ServiceChange]
 
-# The results that stack_release returns only for `compose_text`, and only with `volumes` too.
+# The results that `read` returns only for `compose_text`, and only with `volumes` too.
 TEXT_RESULTS = (
     "text",
     "compose",
@@ -88,16 +85,16 @@ class NoRecordError(Exception):
 
 @dataclass(frozen=True)
 class Options:
-    """How to compare. The module stack_release documents the fields that have no comment."""
+    """How to compare."""
 
     stack: str
     compose_text: str | None = None
-    jobs: Sequence[str] = ()
-    volumes: Api | None = None
-    recreate: Sequence[str] = ()
-    canary_seconds: float = 0
-    serial: int = 0
-    before: Mapping[str, int] = field(default_factory=dict)
+    jobs: Sequence[str] = ()  # services that run once, before the release
+    volumes: Api | None = None  # as in definition.yml; unless None, services are pinned
+    recreate: Sequence[str] = ()  # services that may be removed and created again
+    canary_seconds: float = 0  # how long the first task is watched; 0 for no canary
+    serial: int = 0  # tasks that are updated at once; 0 for the usual number
+    before: Mapping[str, int] = field(default_factory=dict)  # version indexes by service
     edge: Api | None = None  # the fields of relay.Edge
     move: Move = Move.SAFE  # which services may leave the network `edge`
     restores: bool = False  # the text is a recorded release
@@ -114,7 +111,7 @@ class Options:
     network_mounts: Api = field(default_factory=dict)  # see volumes.Cluster
     is_marked: bool = False  # the definition has `private`
     consent: Consent = Consent.NONE
-    gate_before: Gate | None = None
+    gate_before: Gate | None = None  # the site's state before a release that has failed
     outside: bool | None = None  # see StackConfig
 
 
@@ -172,7 +169,7 @@ def compare(
 
 
 def read(engine: Engine, params: Mapping[str, Any], docker: str = "") -> dict[str, Any]:
-    """Return the result of the module stack_release with state=read, for its `params`.
+    """Return history.summary, and what `params` ask about a recorded `release` or a file.
 
     Raises EngineError, ComposeError and NoRecordError.
     """

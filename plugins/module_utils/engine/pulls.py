@@ -6,29 +6,31 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from dataclasses import dataclass, field
 
 from ..model import references
-from ..model.api import Api
 from .client import Engine, EngineError
+from .signatures import Secret
 
-LOGINS_OPTION = {
-    "type": "list",
-    "elements": "dict",
-    "default": [],
-    "options": {
-        "address": {"type": "str", "required": True},
-        "username": {"type": "str", "required": True},
-        "password": {"type": "str", "required": True, "no_log": True},
-    },
-}
 # A pull reports its progress, so this limits a stall and not the whole pull.
 STALL_SECONDS = 120
 
 
-def pull_image(engine: Engine, image: str, logins: Sequence[Api]) -> None:
-    """`logins` have the form of LOGINS_OPTION. Raises EngineError."""
+@dataclass(frozen=True)
+class Login:
+    """`address` is the registry as it stands at the beginning of images' names."""
+
+    address: str
+    username: str
+    password: Secret[str] = field(repr=False)
+
+
+def pull_image(engine: Engine, image: str, logins: Sequence[Login]) -> None:
+    """Raises EngineError."""
     registry = references.registry_of(image)
-    own = [{**login, "serveraddress": registry} for login in logins if login["address"] == registry]
+    own = [
+        {**vars(login), "serveraddress": registry} for login in logins if login.address == registry
+    ]
     headers = references.login_header(own[0] if own else None)
     progress = engine.raw(
         "POST", "/images/create", {"fromImage": image}, headers=headers, timeout=STALL_SECONDS

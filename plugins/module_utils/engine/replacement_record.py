@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
-from typing import Any, TypeVar, Union
+from typing import Any, TypeVar
 
 from ..model.api import Api
 from ..model.codec import decode
@@ -18,9 +18,6 @@ from .client import PROJECT_LABEL, Engine
 NAME = "monsterstack.swarm.replacement"  # of the config, and of its label with the record
 FACT = "replacement"  # in a manager's result of host_info
 _DATA = "Cg=="  # a line break, because a config cannot be empty
-
-# Seconds since 1970. A call converts no union, so a whole number is stored without a fraction.
-Time = Union[int, float]
 
 
 @dataclass(frozen=True)
@@ -59,12 +56,12 @@ class Replacement:
     """
 
     nodes: Sequence[DeadNode] = ()
-    began: Time = 0
+    began: float = 0
     data: Sequence[LostData] = ()
     pins: Sequence[str] = ()
     lacks_images: bool = False
     is_back: bool = False
-    ages: Mapping[str, Time] = field(default_factory=dict)
+    ages: Mapping[str, float] = field(default_factory=dict)
 
     @classmethod
     def of(cls, content: Mapping[str, Any]) -> Replacement:

@@ -130,9 +130,14 @@ def decode(kind: Any, value: Any) -> Any:
 
 
 def _decode_class(kind: Any, value: Any) -> Any:
+    if kind is str and isinstance(value, (Mapping, list)):
+        raise TypeError("Ansible would turn a container into its text")
     if kind in SCALARS:
-        return DEFAULT_TYPE_VALIDATORS[kind.__name__](value)
+        is_kept = kind is float and isinstance(value, int)  # JSON would store a fraction
+        return value if is_kept else DEFAULT_TYPE_VALIDATORS[kind.__name__](value)
     if kind is Path:
+        if not value:
+            raise ValueError("an empty path would mean the current folder")
         return Path(DEFAULT_TYPE_VALIDATORS["path"](value))
     if isinstance(kind, EnumMeta):
         return kind(value)

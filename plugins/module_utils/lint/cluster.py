@@ -232,7 +232,7 @@ def _first_content(
 
 
 def run(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the result of the module stack_lint. Raises ComposeError and EngineError."""
+    """Return runner.outcome, and the data to prepare. Raises ComposeError and EngineError."""
     stack, given, said, hooked = (params[key] for key in ("stack", "compose", "volumes", "hooked"))
     # The rules are about what the user wrote.
     document = compose.parse(relay.without_relay(given))

@@ -54,35 +54,10 @@ from .tasks import (
 from .volumes import check_binds, check_databases, check_shared_data, check_volumes
 from .writers import check_writers
 
-# The keys of `lint` in definition.yml, which are options of the module too.
+# The keys of `lint` in definition.yml.
 WISHES = ("strict", "errors", "ignore")
 # These former rules get no suggestion, because ignoring a similar name could turn a guard off.
 _DELETED = ("route-tls", "database-tables", "network-external", "secret-empty")
-# The options of the module stack_lint and its action, apart from the engine's address.
-SPEC: dict[str, Any] = {
-    "stack": {"type": "str", "required": True},
-    "compose": {"type": "dict", "required": True},
-    "images": {"type": "list", "elements": "dict", "default": []},
-    "updating": {"type": "list", "elements": "str", "default": []},
-    "strict": {"type": "bool", "default": False},
-    "errors": {"type": "list", "elements": "str", "default": []},
-    "ignore": {"type": "dict", "default": {}},
-    "client_warnings": {"type": "list", "elements": "str", "default": []},
-    "remarks": {"type": "list", "elements": "dict", "default": []},
-    "to_come": {"type": "list", "elements": "str", "default": []},
-    "replaced": {"type": "list", "elements": "str", "default": []},
-    "ssh_ports": {"type": "list", "elements": "int", "default": []},
-    "inventory": {"type": "bool", "default": False},
-    "jobs": {"type": "list", "elements": "str", "default": []},
-    "pins": {"type": "dict", "default": {}},
-    "volumes": {"type": "dict"},
-    "touched": {"type": "list", "elements": "str"},
-    "probes": {"type": "list", "elements": "dict", "default": []},
-    "hooked": {"type": "bool", "default": False},
-    "report": {"type": "path"},
-    "fail": {"type": "bool", "default": True},
-    "force": {"type": "bool", "default": False},
-}
 
 
 def planned(hosts: Sequence[InventoryHost], pins: Mapping[str, Sequence[str]]) -> Swarm:
@@ -252,7 +227,7 @@ def _unknown_rules(wishes: Mapping[str, Any]) -> Iterator[Finding]:
 
 
 def outcome(findings: Sequence[Finding]) -> dict[str, Any]:
-    """Return the findings as the result of the module stack_lint.
+    """Return the findings as the lint's result.
 
     `errors`, `warnings` and `notices` are lines for people, each with the name of its rule, which
     `lint.ignore` takes; `summary` counts these lines; `findings` are all of them for programs.

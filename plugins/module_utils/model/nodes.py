@@ -40,7 +40,7 @@ def label_text(value: Any) -> str:
 
 
 def read_desired(given: Mapping[str, Any]) -> Desired:
-    """Parse one entry of swarm_nodes' input; optional keys may be missing."""
+    """Parse one entry of the variable `swarm_nodes`; optional keys may be missing."""
     return Desired(
         hostname=given.get("hostname"),
         node_id=given.get("id"),
@@ -209,7 +209,7 @@ def as_wanted(
     purge_labels: bool = False,
     protected: Collection[str] = (),
 ) -> bool:
-    """Return whether swarm_nodes would change nothing; `listed` are host_info's nodes.
+    """Return whether update_nodes would change nothing; `listed` are host_info's nodes.
 
     A node that inherits from a replaced node always counts as a change.
     """

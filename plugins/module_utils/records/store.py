@@ -70,8 +70,10 @@ def overturn(engine: Engine, stack: str, number: int, verdict: str) -> None:
 
 
 def record(engine: Engine, params: Mapping[str, Any], dry: bool) -> dict[str, Any]:
-    """Record what runs, and forget the oldest releases. `params` and the result are those of
-    stack_release with state=recorded."""
+    """Record what runs, and forget the oldest releases.
+
+    For `compose`, `tag`, `tag_from`, `secrets` and `scale`, None takes the last record's value.
+    """
     stack = params["stack"]
     records, ids, running = look_at_releases(engine, stack)
     last = records[0] if records else None

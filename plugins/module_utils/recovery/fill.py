@@ -52,7 +52,7 @@ class Rules:
 
 @dataclass
 class Fill:
-    """`hosts` has the option `volumes` of _volume_restore, and `data` the state after that."""
+    """`hosts` has the `volumes` for _volume_restore, and `data` the state after that."""
 
     hosts: dict[str, list[dict[str, Any]]] = field(default_factory=dict)
     remote: list[str] = field(default_factory=list)

@@ -43,7 +43,7 @@ def idle_cluster(engine: Engine) -> Iterator[lock.Renewal | None]:
 
 @dataclass(frozen=True)
 class Expiry:
-    """The options of the module _registry_expire. Methods raise ERRORS."""
+    """The arguments of _registry_expire. Methods raise ERRORS."""
 
     address: str
     keep_days: int = KEEP_DAYS

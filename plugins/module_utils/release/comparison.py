@@ -24,7 +24,7 @@ class MountPoints:
 
 @dataclass(frozen=True)
 class Comparison:
-    """The module stack_release documents these fields as its results.
+    """How a stack file differs from what runs.
 
     The facts of host_info have a short form for a stack without changes, in which `stands` is true.
     """

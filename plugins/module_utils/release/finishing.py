@@ -28,7 +28,7 @@ class FinishCall:
 
     stack: str
     folder: str
-    record: dict[str, Any] | None = None  # the options of stack_release with state=recorded
+    record: dict[str, Any] | None = None  # the options of store.record
     pipeline: int = 0
     leaving: list[str] = field(default_factory=list)  # the services to remove
     keep: list[str] | None = None  # the secrets that pruning keeps

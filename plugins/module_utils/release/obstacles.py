@@ -47,7 +47,7 @@ class Obstacles:
     heirs: dict[str, str] = field(default_factory=dict)
 
     def work(self) -> dict[str, Any]:
-        """Return the options of the module _stack_obstacles, or {} if there is nothing to do."""
+        """Return `obstacles` for the module _stack_obstacles, or {} if there is nothing to do."""
         work = {"services": self.services, "ports": self.ports, "networks": self.networks}
         heirs = {"heirs": self.heirs} if self.heirs else {}
         return {**work, **heirs, "harmless": self.harmless} if any(work.values()) else {}

@@ -262,7 +262,7 @@ class ReleaseOutcome:
         )
 
     def respread(self, plan: ReleasePlan, moved: TaskResult) -> ReleaseOutcome:
-        """Return the outcome with the places that _stack_spread has `moved` tasks to."""
+        """Return the outcome with the places that restore_spread has `moved` tasks to."""
         services = {
             name: service | moved["services"].get(name, {})
             for name, service in self.services.items()

@@ -40,7 +40,7 @@ def file_head(stack: str, tag: str | None = None) -> str:
 
 @dataclass(frozen=True)
 class LintResult:
-    """The part of stack_lint's result that the plan reads."""
+    """The part of the lint's result that the plan reads."""
 
     errors: list[str]
     room: list[str]
@@ -77,7 +77,7 @@ class Prepare:
     prepares: bool  # prepare.yml has work
     staged: list[str]  # the parts that the planning call stages
     postponed: list[str]  # the parts that prepare.yml stages
-    data: dict[str, Any]  # the options of _stack_data
+    data: dict[str, Any]  # the lint's `prepare`: pins, folders, seeds and volumes
     leftovers: dict[str, Any]  # obstacles without running tasks, or in the way of a step
     steps: list[dict[str, Any]]  # jobs.Step, with its `number`
     databases: bool  # they are created if they are missing
@@ -341,7 +341,7 @@ class _Phases:
 
 
 def lint_options(request: ReleaseRequest, comparison: Comparison) -> dict[str, Any]:
-    """Return the options of stack_lint, as far as they are known without inspecting the nodes."""
+    """Return the lint's options, as far as they are known without inspecting the nodes."""
     config = request.config
     with_jobs = dict_merge(comparison.compose, {"services": comparison.jobs})
     objects = [*request.secret_names.values(), *request.config_names.values()]

@@ -162,7 +162,7 @@ class RunResult:
             self.releases[place : place + 1] = [release]
         elif module == "_database_copy" and "copy" in answer:
             self.database_copies.append(dict(answer["copy"]))
-        elif module == "_recovery" and "recovery" in answer:
+        elif args.get("call") == "recovery.report" and "recovery" in answer:
             self.recovery = dict(answer["recovery"])
         elif module == "_rehearsal_return" and "rehearsal" in answer:
             self.rehearsal = dict(answer["rehearsal"])

@@ -41,10 +41,6 @@ class Source:
     mounted: Sequence[str] = ()
     used: Sequence[str] = ()
 
-    @classmethod
-    def from_json(cls, data: Mapping[str, Any]) -> Source:
-        return cls(**{**data, "items": [SavedPath(**item) for item in data["items"]]})
-
     def describe(self) -> str:
         shown = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(self.ended))
         state = f"ended {shown}" if self.container else f"saved {shown}"
@@ -70,11 +66,6 @@ class Node:
     free: int
     with_files: Sequence[str] = ()
     marks: Mapping[str, Mark] = field(default_factory=dict)
-
-    @classmethod
-    def from_json(cls, data: Mapping[str, Any]) -> Node:
-        marks = {volume: Mark(**mark) for volume, mark in data["marks"].items()}
-        return cls(**{**data, "marks": marks})
 
 
 @dataclass(frozen=True)
@@ -180,9 +171,3 @@ class Plan:
     releases: bool = False
     is_first_release: bool = False
     lines: list[str] = field(default_factory=list)
-
-    @classmethod
-    def from_json(cls, data: Mapping[str, Any]) -> Plan:
-        merges = [Merge.from_json(merge) for merge in data["merges"]]
-        added = [Addition(**addition) for addition in data["added"]]
-        return cls(**{**data, "merges": merges, "added": added})

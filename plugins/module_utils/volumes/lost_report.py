@@ -11,6 +11,7 @@ from ..model.api import Api
 from ..model.times import shown_time
 from ..model.units import duration_text
 from ..records.history import short_image
+from ..registry.refill import Image
 from .lost_data import snapshots_of
 
 
@@ -91,11 +92,11 @@ def dns(
     return lines
 
 
-def lost_image(image: Api, problem: str) -> str:
-    """Describe an image of refill.py that the registry still lacks, and why a push has failed."""
-    name, stack = short_image(image["reference"]), image["stack"]
+def lost_image(image: Image, problem: str) -> str:
+    """Describe an image that the registry still lacks, and why a push has failed."""
+    name, stack = short_image(image.reference), image.stack
     why = f"it could not be pushed ({problem})" if problem else "no node has it"
-    if image["build_tags"]:
+    if image.build_tags:
         return (
             f"Warning: the stack {stack} runs {name}, but {why}. To build it again, run in that "
             f"stack's project: ansible-playbook rolling_update.yml -e stack={stack}"

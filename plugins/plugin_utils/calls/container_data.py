@@ -4,7 +4,6 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from functools import partial
 from typing import Any
 
 from ...module_utils.engine import lock
@@ -17,9 +16,8 @@ from ...module_utils.release.replaced_tasks import by_node_change
 from ...module_utils.stackfile import objects
 from ...module_utils.volumes.container_data import keep_command
 from .. import _compat
-from ..output import printing
 from ..preflight.container_data import TO_SAVE, ContainerData, Mode
-from ..release import further_run
+from ..release.further_run import FurtherRun
 from ..release.run_locks import RunLocks
 from ..runtime.controller_calls import Controller
 from ..runtime.variables import Variables
@@ -101,19 +99,14 @@ def protect(
 def keep(controller: Controller, *, stack: str, services: Sequence[str]) -> Changed:
     """Run volume_keep.yml, as the user has chosen. The release must have unlocked its stack."""
     service = services[0] if len(services) == 1 else ""
-    chosen: dict[str, Any] = {"service": service} if service else {}
-    # A further run would wait for this run's lock of the cluster.
-    can_run = lock.CLUSTER not in RunLocks(_compat.controller_pid()).names
-    if can_run and further_run.run(
-        "volume_keep",
-        partial(printing.say, controller.display, quoted=True),
-        values=Variables(controller.templar, controller.variables),
-        own=list(_compat.extra_variables()),
-        stack=stack,
-        **chosen,
-    ):
-        return Changed(True)
-    raise CallError(f"The data is not kept yet. To keep it, run: {keep_command(stack, service)}")
+    failure = f"The data is not kept yet. To keep it, run: {keep_command(stack, service)}"
+    if lock.CLUSTER in RunLocks(_compat.controller_pid()).names:
+        raise CallError(failure)  # a further run would wait for this run's lock
+    values = Variables(controller.templar, controller.variables)
+    variables = {"stack": stack, "service": service} if service else {"stack": stack}
+    run = FurtherRun("volume_keep", values, variables, own=list(_compat.extra_variables()))
+    run.perform(controller.display, failure)
+    return Changed(True)
 
 
 def _listed_node(task: Task, facts: Mapping[str, Any]) -> Api | None:

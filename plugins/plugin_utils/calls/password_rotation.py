@@ -4,7 +4,6 @@
 
 from collections.abc import Mapping
 from functools import partial
-from typing import Any
 
 from ansible.errors import AnsibleError
 
@@ -14,8 +13,8 @@ from ..env import password_rotation, stack_vault
 from ..output import printing
 from ..preflight import stale_clone
 from ..preflight.context import Context
-from ..release import further_run
 from ..release.database_passwords import CHANGE
+from ..release.further_run import FurtherRun
 from ..runtime.controller_calls import Controller
 from .env_files import Editor
 
@@ -56,9 +55,9 @@ def rotate(controller: Controller, *, service: str = "") -> Mapping[str, object]
     )
     for warning in change.warnings:
         controller.display.warning(warning)
-    asked: dict[str, Any] = {"stack": stack, "values_only": "true", "change_password": "true"}
+    asked = {"stack": stack, "values_only": "true", "change_password": "true"}
     quoted = partial(show, quoted=True)
-    if further_run.run("rolling_update", quoted, values=context.values, own=["service"], **asked):
+    if FurtherRun("rolling_update", context.values, asked, own=["service"]).succeeds(quoted):
         return {**show(commit), "changed": True}
     text = f"The release has failed, and the vault keeps the new password. {commit}"
     raise CallError(text, f"Fix the cause above, and run: {resume}")

@@ -6,7 +6,7 @@ import os
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -33,7 +33,7 @@ from ..output import printing
 from ..preflight.container_data import ContainerData
 from ..preflight.context import Context
 from ..preflight.projects import Projects
-from ..release import further_run
+from ..release.further_run import FurtherRun
 from ..release.stack_reader import read_stack
 from ..runtime.controller_calls import Controller
 from ..scaffold import project, stack_list
@@ -165,7 +165,7 @@ class _Mover:
         hosts = self._context.hosts
         if self._stack not in hosts.facts(hosts.primary).get("move_pages", ()):
             return printing.say(self._display, f"{text} already.") | {"is_moved": True}
-        if not (self._dry or self._run("rolling_update", **self._as_it_runs)):
+        if not (self._dry or self._as_it_runs.succeeds(self._show)):
             return {"changed": True, "is_moved": False}
         text += f". The maintenance page {'would go' if self._dry else 'is'} off."
         return printing.say(self._display, text) | {"changed": True, "is_moved": True}
@@ -205,33 +205,36 @@ class _Mover:
         sources = list(context.values.get("ansible_inventory_sources") or ())
         with tempfile.TemporaryDirectory() as folder:
             drafts = database_drafts.write(Path(folder), files, self._definition, sources)
-            planned = {"more": drafts.options, "environment": drafts.environment}
-            runs: list[tuple[str, dict[str, Any]]] = []
+            planned = partial(replace, options=drafts.options, environment=drafts.environment)
+            runs: list[FurtherRun] = []
             if not Projects(context).is_guest:
                 # The stack's own plan needs the node labels, which a dry run does not set.
-                more = [*drafts.options, *([] if self._members else ["--skip-tags=stack"])]
-                runs.append(("site", {**planned, "more": more, "stack": POSTGRES}))
+                options = [*drafts.options, *([] if self._members else ["--skip-tags=stack"])]
+                runs.append(planned(self._further("site", stack=POSTGRES), options=options))
             if self._members:
-                runs.append(("rolling_update", planned | self._as_it_runs))
+                runs.append(planned(self._as_it_runs))
             else:
-                runs.append(("lint", {**planned, "stack": self._stack, "offline": "true"}))
-                runs += [("rolling_update", self._as_it_runs)] if files else []
-            for playbook, arguments in runs:
+                runs.append(planned(self._further("lint", stack=self._stack, offline="true")))
+                runs += [self._as_it_runs] if files else []
+            for run in runs:
                 lines: list[str] = []
-                if not self._run(playbook, show=lines.append, **arguments):
+                if not run.succeeds(lines.append):
                     shown = [line.replace(folder, str(self._definition.parent)) for line in lines]
-                    printing.say(self._display, shown, quoted=True)
+                    self._show(shown)
                     raise ValueError(f"service {self._service}: its move would fail, as above.")
 
     @property
-    def _as_it_runs(self) -> dict[str, Any]:
-        """The variables of a release with the stack's running images."""
-        return {"stack": self._stack, "build": "false", "pull": "false", "probe": "false"}
+    def _as_it_runs(self) -> FurtherRun:
+        """A release with the stack's running images."""
+        return self._further(
+            "rolling_update", stack=self._stack, build="false", pull="false", probe="false"
+        )
 
-    def _run(self, playbook: str, **arguments: Any) -> bool:
-        arguments.setdefault("show", partial(printing.say, self._display, quoted=True))
-        values = self._context.values
-        return further_run.run(playbook, values=values, own=["from_service"], **arguments)
+    def _further(self, playbook: str, **variables: str) -> FurtherRun:
+        return FurtherRun(playbook, self._context.values, variables, own=["from_service"])
+
+    def _show(self, text: str | Sequence[str]) -> None:
+        printing.say(self._display, text, quoted=True)
 
     def _loses_backups(self) -> bool:
         context = self._context
@@ -324,19 +327,18 @@ class _Mover:
 
     def _release(self) -> bool:
         """Release PostgreSQL, and then the stack with the images that it runs."""
-        show = partial(printing.say, self._display, quoted=True)
         if not Projects(self._context).is_guest:
-            if not self._run("site", stack=POSTGRES):
+            if not self._further("site", stack=POSTGRES).succeeds(self._show):
                 return False
             # A recovery from git needs the key of PostgreSQL's backups.
             exported = Path(self._context.values["inventory_dir"], EXPORTED)
             lines: list[str] = []
             if exported.exists():
-                if not self._run("export_credentials", stack=POSTGRES, show=lines.append):
-                    show(lines)
+                if not self._further("export_credentials", stack=POSTGRES).succeeds(lines.append):
+                    self._show(lines)
                     return False
-                show(f"{os.path.relpath(exported)} has the key of PostgreSQL's backups.")
-        return self._run("rolling_update", **self._as_it_runs)
+                self._show(f"{os.path.relpath(exported)} has the key of PostgreSQL's backups.")
+        return self._as_it_runs.succeeds(self._show)
 
 
 CALLS = (move, revert)

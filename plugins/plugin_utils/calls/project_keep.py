@@ -11,7 +11,6 @@ from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field, replace
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
@@ -36,7 +35,7 @@ from ..applications.shared_folders import ServiceMounts
 from ..output import printing, questions
 from ..preflight.context import Context
 from ..preflight.skip_checks import skip_checks
-from ..release import further_run
+from ..release.further_run import FurtherRun
 from ..runtime.controller_calls import Controller
 from ..scaffold import override_volumes
 
@@ -254,23 +253,20 @@ def _new_file(context: Context, plan: Plan) -> tuple[Path, str] | None:
 
 def _run_release(display: Display, context: Context, plan: Plan, skipped: Sequence[str]) -> bool:
     kept = KeptData(plan.moved, plan.services, plan.moves, list(map(asdict, plan.merges)))
-    inputs: dict[str, Any] = {"stack_kept": asdict(kept), "stack_copied_paths": plan.copied}
+    inputs = {"stack_kept": asdict(kept), "stack_copied_paths": plan.copied}
     builds = _builds(context, plan)
     # The running images lack the other dropped folders already.
     passed = [*skipped, *([] if builds else [CERTAIN])]
-    checks: dict[str, Any] = {SKIP_CHECKS: ",".join(passed)} if passed else {}
-    return further_run.run(
-        "rolling_update",
-        partial(printing.say, display, quoted=True),
-        values=context.values,
-        own=[*WORDS, *inputs],
-        stack=context.run.stack,
-        build=str(builds).lower(),
-        pull="false",
-        probe="false",
-        **checks,
+    variables = {
+        "stack": context.run.stack,
+        "build": str(builds).lower(),
+        "pull": "false",
+        "probe": "false",
+        **({SKIP_CHECKS: ",".join(passed)} if passed else {}),
         **inputs,
-    )
+    }
+    run = FurtherRun("rolling_update", context.values, variables, own=[*WORDS, *inputs])
+    return run.succeeds(partial(printing.say, display, quoted=True))
 
 
 def _builds(context: Context, plan: Plan) -> bool:

@@ -155,7 +155,7 @@ def _work(
         record=record,
         is_due=bool(nodes) or is_named,
         has_loss=bool(nodes or record.undecided),
-        needs_lock=bool(nodes) or not record.is_back,
+        needs_lock=bool(nodes or record.undecided) or not record.is_back,
         joins=is_replaced,
         lock_wait=_lock_wait(context),
     )

@@ -16,6 +16,7 @@ from ...module_utils.stackfile.routes import EDGE
 from .. import _compat
 from ..output import progress
 from ..output.printing import run_file
+from ..runtime.controller_calls import call_of
 
 HOST = f"stack {EDGE}"  # as the lookup stack_host names it
 PENDING = "edge-pending"
@@ -45,7 +46,7 @@ class CallbackModule(CallbackBase):
             run_file(PENDING).touch()
 
     def v2_runner_on_ok(self, result: Any) -> None:
-        if result.task.action.endswith("._release_summary"):
+        if call_of(result.task) == "release_summary.print_summary":
             self._end(result)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:

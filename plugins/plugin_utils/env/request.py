@@ -1,6 +1,6 @@
 # Copyright: (c) 2026, the monsterstack.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What `monsterstack env` and the action _env_files exchange over a socket.
+"""What `monsterstack env` and calls/env_files.py exchange over a socket.
 
 Ansible logs arguments and results, and other users can read command lines, so values take neither
 path. The command imports this file, so it must not import Ansible.

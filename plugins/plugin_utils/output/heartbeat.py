@@ -18,6 +18,7 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
+from ..runtime.controller_calls import call_of
 from . import printing, progress
 
 SILENT_SECONDS, BRIEF_SILENT_SECONDS = 12.0, 30.0
@@ -124,7 +125,9 @@ class CallbackModule(CallbackBase):
         progress.set_status(host.get_name(), "")
         # Ansible's prompt switches the terminal to raw mode.
         action = task.action.rpartition(".")[2]
-        asks = action in ("_project_files", "_project_backups")
+        asks = call_of(task).startswith(
+            ("project_files.", "project_additions.", "project_backups.")
+        )
         if not (asks or (action == "pause" and "prompt" in task.args)):
             self._heartbeat.running[host.get_name()] = (self._title, time.monotonic())
 

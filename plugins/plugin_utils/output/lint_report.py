@@ -23,7 +23,7 @@ def publish(
     result: Mapping[str, Any],
     is_ordinary: bool = False,
 ) -> str:
-    """Write the report that stack_lint's options name, and print the notices; returns why the
+    """Write the report that the lint's options name, and print the notices; returns why the
     report cannot be written, or "". `planned`: the lint had only the inventory. In a release
     that `is_ordinary`, the notices about the stack file are details."""
     if given.get("report"):

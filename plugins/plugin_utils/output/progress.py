@@ -212,7 +212,8 @@ def following(
         if kind != wire.LIVE:
             show(action._display, host, kind, text, prefix, mask)
         elif printing.Output.brief:  # otherwise each service has a line of its own
-            watches = boolean(task.args.get("watch", True), strict=False)
+            arguments = task.args.get("arguments", task.args)
+            watches = boolean(arguments.get("watch", True), strict=False)
             event(action._display, live_site.line(text, task_vars or {}, watches))
 
     def execute_module(*args: Any, **options: Any) -> dict[str, Any]:

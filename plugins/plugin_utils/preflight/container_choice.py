@@ -20,7 +20,7 @@ from ..scaffold import disposable_label, override_volumes
 from .container_data import ContainerData
 from .context import Context
 
-TO_KEEP = "to_keep"  # the key of a task's result: the services for _container_keep
+TO_KEEP = "to_keep"  # the key of a task's result: the services for container_data.keep
 KEEP, DISPOSE = ("k", "keep"), ("d", "disposable")
 QUESTION = "Keep it in a volume (k), or mark it as disposable and delete it (d)? [k/d/N]"
 

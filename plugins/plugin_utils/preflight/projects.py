@@ -91,7 +91,7 @@ class Projects:
         return skipped(found, skip_checks(self._values.templar, self._values.raw))
 
     def records(self) -> dict[str, dict[str, str]]:
-        """Return the options of _project_owners, if a running cluster lacks the run's records."""
+        """Return the arguments of record_owners, if a running cluster lacks the run's records."""
         if not self._context.hosts.plan["exists"]:
             return {}
         wanted = projects.new_records(self._state, self._request)

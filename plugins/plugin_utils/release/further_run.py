@@ -86,16 +86,3 @@ class FurtherRun:
         start = [sys.executable, "-P", further_playbook.__file__, program]
         playbook = f"monsterstack.swarm.{self.playbook}"
         return [*start, playbook, *inherited, *self.options, "-e", json.dumps(variables)]
-
-
-def run(
-    playbook: str,
-    show: Callable[[str], object],
-    more: Sequence[str] = (),
-    environment: Mapping[str, str] | None = None,
-    values: Variables | None = None,
-    own: Sequence[str] = (),
-    **variables: object,
-) -> bool:
-    """Return whether a FurtherRun with these extra variables succeeds."""
-    return FurtherRun(playbook, values, variables, own, more, environment or {}).succeeds(show)

@@ -46,7 +46,7 @@ class RejectedError(Exception):
 
 @dataclass(frozen=True)
 class Planned:
-    """`summary` is history.summary, and `lint` is the result of stack_lint if the lint has run."""
+    """`summary` is history.summary, and `lint` is the lint's result if it has run."""
 
     plan: ReleasePlan
     comparison: Comparison

@@ -7,10 +7,10 @@ archive_step: make
 # Folders on the controller: for the archives, and with the credentials that go into them.
 # archive_folder: /path/on/the/controller
 # archive_credentials_dir: /path/on/the/controller
-# Whom archives are encrypted to, and what opens them: the option `keys` of `monsterstack.swarm._sealed_archive`.
+# Whom archives are encrypted to, and what opens them: `KeySources` in plugins/plugin_utils/calls/archive.py.
 # archive_keys: {}
 
-# For make: the result of `monsterstack.swarm._cluster_plan`, and the volumes to keep, each {name, service}.
+# For make: the result of `cluster_plan.make`, and the volumes to keep, each {name, service}.
 archive_cluster: {}
 archive_volumes: []
 # For make: the stacks in the archive, if there are several.

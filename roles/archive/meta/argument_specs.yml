@@ -3,8 +3,8 @@ argument_specs:
   main:
     short_description: Makes and restores encrypted archives of a swarm and its volumes
     description:
-      - Registers C(archive_opened), the answer of C(_sealed_archive), and C(archive_plan), that of
-        C(_backup_plan).
+      - Registers C(archive_opened), the result of C(archive.open_with_credentials), and C(archive_plan), that of
+        C(archive_plan.backup) or C(archive_plan.restore).
     options:
       archive_step:
         type: str
@@ -27,11 +27,11 @@ argument_specs:
         type: dict
         no_log: true
         required: true
-        description: Recipients and identity, as C(_sealed_archive) takes them.
+        description: Recipients and identity, as C(archive.seal) takes them.
       archive_cluster:
         type: dict
         default: {}
-        description: For a backup, the result of C(_cluster_plan).
+        description: For a backup, the result of C(cluster_plan.make).
       archive_volumes:
         type: list
         elements: dict

@@ -1,33 +1,40 @@
 ---
 - name: Make | Find the volumes to back up
   monsterstack.swarm._node_archive:
-    state: looked
-    volumes: "{{ archive_volumes }}"
+    call: measure
+    arguments:
+      volumes: "{{ archive_volumes }}"
   register: __archive_looked
   when: archive_cluster.exists
 
 - name: Make | Plan the backup
-  monsterstack.swarm._backup_plan:
-    looked_variable: __archive_looked
-    volumes: "{{ archive_volumes }}"
-    stack: "{{ archive_stack }}"
-    stacks: "{{ archive_stacks }}"
-    state: "{{ archive_state }}"
-    keys: "{{ archive_keys }}"
-    force: "{{ archive_force }}"
+  monsterstack.swarm._controller:
+    call: archive_plan.backup
+    arguments:
+      looked_variable: __archive_looked
+      volumes: "{{ archive_volumes }}"
+      stack: "{{ archive_stack }}"
+      stacks: "{{ archive_stacks }}"
+      state: "{{ archive_state }}"
+      keys: "{{ archive_keys }}"
+      force: "{{ archive_force }}"
   register: archive_plan
   run_once: true
 
 # The tasks of a stopped engine are replaced.
 - name: Make | Protect the data outside volumes
-  monsterstack.swarm._container_data:
-    nodes: ["{{ archive_plan.copied_from }}"]
+  monsterstack.swarm._controller:
+    call: container_data.protect
+    arguments:
+      nodes: ["{{ archive_plan.copied_from }}"]
   register: __archive_protected
   run_once: true
 
 - name: Make | Save a copy of the data
   monsterstack.swarm._container_save:
-    tasks: "{{ item.tasks }}"
+    call: save
+    arguments:
+      tasks: "{{ item.tasks }}"
   loop: "{{ __archive_protected.to_save | default([]) }}"
   loop_control: {label: "{{ item.node }}"}
   delegate_to: "{{ item.node }}"

@@ -3,25 +3,24 @@
 - name: Restore | Restore the volumes and the swarm state
   block:
     - name: Restore | Unpack the archives on the controller
-      monsterstack.swarm._sealed_archive:
-        state: unpacked
-        archives: "{{ archive_opened.archives | map(attribute='path') }}"
-        stack: "{{ archive_stack }}"
-        folder: "{{ archive_folder }}"
-        local_dir: "{{ __archive_restored }}"
-        credentials_dir: "{{ archive_credentials_dir }}"
-        keys: "{{ archive_keys }}"
+      monsterstack.swarm._controller:
+        call: archive.unpack
+        arguments:
+          archives: "{{ archive_opened.archives | map(attribute='path') }}"
+          local_dir: "{{ __archive_restored }}"
+          keys: "{{ archive_keys }}"
       become: false
       run_once: true
       changed_when: false  # the files are temporary
 
     - name: Restore | Restore the archives on the nodes
       monsterstack.swarm._node_archive:
-        state: unpacked
-        volumes: "{{ archive_plan.volumes[inventory_hostname] | default([]) }}"
-        swarm: "{{ inventory_hostname == archive_plan.target and not archive_plan.resumed }}"
-        swarm_file: "{{ archive_plan.state_file }}"
-        local_dir: "{{ __archive_restored }}"
+        call: unpack
+        arguments:
+          volumes: "{{ archive_plan.volumes[inventory_hostname] | default([]) }}"
+          swarm: "{{ inventory_hostname == archive_plan.target and not archive_plan.resumed }}"
+          swarm_file: "{{ archive_plan.state_file }}"
+          local_dir: "{{ __archive_restored }}"
   # They hold the cluster's keys.
   always:
     - name: Restore | Remove the unpacked files from the controller

@@ -8,8 +8,10 @@
   when: "'dnf-automatic' in __docker_engine_plan.updates.packages and not ansible_check_mode"
 
 - name: Automatic updates | Protect the engine from automatic updates
-  monsterstack.swarm._auto_updates:
-    mode: "{{ __docker_engine_plan.updates.mode }}"
+  monsterstack.swarm._patches:
+    call: configure_automatic
+    arguments:
+      mode: "{{ __docker_engine_plan.updates.mode }}"
   changed_when: true  # the plan has found a difference, which a dry run must report also if only the package is missing
 
 # unattended-upgrades comes after the configuration, because it is active once it is installed.

@@ -3,12 +3,14 @@
   ansible.builtin.import_tasks: refuse.yml
 
 - name: Configure | Write daemon.json
-  monsterstack.swarm._text_files:
-    folders: {/etc/docker: "0755"}
-    files: "{{ {} if __docker_engine_secret else __docker_engine_file }}"
-    secrets: "{{ __docker_engine_file if __docker_engine_secret else {} }}"
-    backup: true
-    validate: [dockerd, --validate, --config-file=%s]
+  monsterstack.swarm._files:
+    call: write
+    arguments:
+      folders: {/etc/docker: "0755"}
+      files: "{{ {} if __docker_engine_secret else __docker_engine_file }}"
+      secrets: "{{ __docker_engine_file if __docker_engine_secret else {} }}"
+      backup: true
+      validate: [dockerd, --validate, --config-file=%s]
   register: __docker_engine_written
   vars:
     ansible_no_target_syslog: true  # a log driver's options may hold a token
@@ -30,8 +32,8 @@
   when: (__docker_engine_written.changed_files | length > 0 or docker_engine_host.engine.settings_unread) and not ansible_check_mode
   block:
     - name: Configure | Restart the engine
-      monsterstack.swarm._engine_unit:
-        state: restarted
+      monsterstack.swarm._engine:
+        call: restart
       # Nodes of a running cluster one after the other: tasks and managers find the rest running.
       throttle: "{{ 0 if docker_engine_host.swarm.state == 'inactive' else 1 }}"
       any_errors_fatal: false  # it would send the healthy hosts into the rescue too
@@ -53,7 +55,8 @@
       when: docker_engine_host.engine.daemon_json is none and __docker_engine_written.changed_files | length > 0
 
     - name: Configure | Start the engine with the previous settings
-      monsterstack.swarm._engine_start:
+      monsterstack.swarm._engine:
+        call: wake
       register: __docker_engine_again
 
 # After the block, because a refusal in the rescue would send the others there.

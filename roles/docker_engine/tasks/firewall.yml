@@ -6,13 +6,17 @@
     # neither a file that was never loaded nor a host that nobody can enter.
     - name: Firewall | Load the firewall rules and test SSH
       monsterstack.swarm._host_firewall:
-        rules: "{{ __docker_engine_firewall_text }}"
+        call: load
+        arguments:
+          rules: "{{ __docker_engine_firewall_text }}"
 
     - name: Firewall | Enable the firewall
-      monsterstack.swarm._text_files:
-        files: "{{ {__docker_engine_firewall_unit: __docker_engine_firewall_unit_text} }}"
-        commands:
-          - [systemctl, enable, --now, monsterstack-swarm-firewall.service]  # this reloads systemd too
+      monsterstack.swarm._files:
+        call: write
+        arguments:
+          files: "{{ {__docker_engine_firewall_unit: __docker_engine_firewall_unit_text} }}"
+          commands:
+            - [systemctl, enable, --now, monsterstack-swarm-firewall.service]  # this reloads systemd too
 
 - name: Firewall | Remove the firewall
   when: not docker_engine_firewall | bool

@@ -43,7 +43,7 @@
       changed_when: true
 
 - name: Install | Start and enable the engine
-  monsterstack.swarm._engine_unit:
-    state: started
+  monsterstack.swarm._engine:
+    call: enable
   # In check mode the unit of an engine that would be installed is not there yet.
   when: docker_engine_host.engine.installed or not ansible_check_mode

@@ -1,7 +1,9 @@
 ---
 - name: Kernel | Set the kernel parameters
   monsterstack.swarm._kernel_settings:
-    settings: "{{ docker_engine_sysctl }}"
+    call: apply
+    arguments:
+      settings: "{{ docker_engine_sysctl }}"
   register: __docker_engine_kernel
 
 - name: Kernel | Print the parameters that were skipped or kept

@@ -34,11 +34,13 @@
 
     # The engine's packages have brought iptables.
     - name: Close Swarm's ports to all but the nodes
-      monsterstack.swarm._closed_ports:
-        sources: "{{ __docker_engine_closed.sources }}"
-        data_port: "{{ __docker_engine_closed.data_port }}"
-        ports: "{{ __docker_engine_closed.ports }}"
-        required: "{{ docker_engine_ports_required }}"
+      monsterstack.swarm._ports:
+        call: close_swarm
+        arguments:
+          sources: "{{ __docker_engine_closed.sources }}"
+          data_port: "{{ __docker_engine_closed.data_port }}"
+          ports: "{{ __docker_engine_closed.ports }}"
+          required: "{{ docker_engine_ports_required }}"
       when: "'ports' in __docker_engine_plan.parts"
 
     # A node with overlay networks needs the workarounds before its engine restarts.

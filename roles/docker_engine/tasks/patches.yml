@@ -2,8 +2,9 @@
 # An entry point for maintenance.yml. The packages are downloaded before the first node is drained.
 - name: Patches | Download the package updates
   monsterstack.swarm._patches:
-    state: downloaded
-    lock_timeout: "{{ docker_engine_lock_timeout }}"
+    call: download
+    arguments:
+      lock_timeout: "{{ docker_engine_lock_timeout }}"
   register: __docker_engine_patches
 
 - name: Patches | Print what is pending

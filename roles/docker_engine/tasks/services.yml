@@ -8,9 +8,11 @@
   when: __docker_engine_plan.idle.work and __docker_engine_plan.idle.unit in docker_engine_host.files
 
 - name: Services | Install and start the host's services
-  monsterstack.swarm._text_files:
-    files: "{{ __docker_engine_plan.services.files }}"
-    commands: "{{ __docker_engine_plan.services.commands }}"
+  monsterstack.swarm._files:
+    call: write
+    arguments:
+      files: "{{ __docker_engine_plan.services.files }}"
+      commands: "{{ __docker_engine_plan.services.commands }}"
   # Only the idle timeout has a setting to show.
   diff: "{{ ansible_diff_mode and __docker_engine_plan.parts | select('in', ['workarounds', 'metrics', 'updates']) | length == 0 }}"
   vars:

@@ -18,6 +18,6 @@
     daemon_reload: true
 
 - name: Upgrade | Restart and enable the engine
-  monsterstack.swarm._engine_unit:
-    state: "{{ item }}"
-  loop: [restarted, started]
+  monsterstack.swarm._engine:
+    call: "{{ item }}"
+  loop: [restart, enable]

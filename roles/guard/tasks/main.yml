@@ -1,8 +1,10 @@
 ---
 # With a misspelt guard_stack the work would be done without its lock.
 - name: Reject misspelt inputs
-  monsterstack.swarm._role_inputs:
-    role: guard
+  monsterstack.swarm._controller:
+    call: role_inputs.check
+    arguments:
+      role: guard
   run_once: true
   tags: [always]
 

@@ -1,8 +1,10 @@
 ---
 # With a misspelt node_turn_do the node would be drained for nothing.
 - name: Validate the inputs
-  monsterstack.swarm._role_inputs:
-    role: node_turn
+  monsterstack.swarm._controller:
+    call: role_inputs.check
+    arguments:
+      role: node_turn
 
 - name: Reject an unknown kind of maintenance
   monsterstack.swarm.say:

@@ -4,14 +4,17 @@
   block:
     - name: Move PostgreSQL's primary off the node
       monsterstack.swarm._pgcluster:
-        command: leave
+        call: execute
+        arguments:
+          command: leave
       when: "'postgres_pgcluster' in preflight_host.volumes | default([], true) and not node_turn_force | bool"
 
     - name: Drain the node
       monsterstack.swarm._node_drain:
-        node: "{{ node_turn_id }}"
-        state: drained
-        force: "{{ node_turn_force }}"
+        call: drain_node
+        arguments:
+          node: "{{ node_turn_id }}"
+          force: "{{ node_turn_force }}"
       delegate_to: "{{ node_turn_through }}"
       register: __node_turn_drained
 
@@ -29,8 +32,9 @@
 
     - name: Reactivate the node
       monsterstack.swarm._node_drain:
-        node: "{{ node_turn_id }}"
-        state: restored
+        call: reactivate_node
+        arguments:
+          node: "{{ node_turn_id }}"
       delegate_to: "{{ node_turn_through }}"
       register: __node_turn_restored
 
@@ -75,8 +79,9 @@
 
         - name: Reactivate the node after the failure
           monsterstack.swarm._node_drain:
-            node: "{{ node_turn_id }}"
-            state: restored
+            call: reactivate_node
+            arguments:
+              node: "{{ node_turn_id }}"
           delegate_to: "{{ node_turn_through }}"
           register: __node_turn_put_back
           when: __node_turn_seen.engine.running and __node_turn_seen.swarm.state in ['active', 'locked']

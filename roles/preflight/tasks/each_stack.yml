@@ -6,7 +6,9 @@
     __preflight_steps: [inventory, hosts, credentials]
 
 - name: Validate the stacks together
-  monsterstack.swarm._preflight_steps:
-    steps: [together]
+  monsterstack.swarm._controller:
+    call: preflight.run_steps
+    arguments:
+      steps: [together]
   run_once: true
   register: preflight_together

@@ -21,7 +21,7 @@
 
 - name: Wait until the node has connected
   monsterstack.swarm._node_certificate:
-    step: wait
+    call: wait
   when: preflight_host.engine.running
 
 - name: Gather the facts of the connected nodes

@@ -6,8 +6,10 @@
   no_log: true  # the answer holds the join tokens
 
 - name: Record the project as the owner
-  monsterstack.swarm._project_owners:
-    wanted: "{{ dict.fromkeys(['(cluster)'] + __inputs_all | reject('eq', 'edge') | list, project_name | string) }}"
+  monsterstack.swarm._swarm:
+    call: record_owners
+    arguments:
+      wanted: "{{ dict.fromkeys(['(cluster)'] + __inputs_all | reject('eq', 'edge') | list, project_name | string) }}"
   when: project_name | default('', true) | string | length > 0
 
 - name: Save the cluster's ID in the credentials folder

@@ -1,7 +1,9 @@
 ---
 - name: Run preflight
-  monsterstack.swarm._preflight_steps:
-    steps: "{{ __preflight_steps }}"
+  monsterstack.swarm._controller:
+    call: preflight.run_steps
+    arguments:
+      steps: "{{ __preflight_steps }}"
   # For the step `work`: the inputs that site.yml gives these roles.
   vars:
     docker_engine_host: "{{ preflight_host }}"

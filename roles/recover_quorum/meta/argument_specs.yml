@@ -4,7 +4,7 @@ argument_specs:
     short_description: One manager becomes the quorum, the others join again
     description:
       - For a swarm of which one manager is left, or was restored. All nodes get the labels that they had.
-      - Registers C(recover_quorum_twins), the answer of C(_swarm_twins), and C(recover_quorum_plan).
+      - Registers C(recover_quorum_twins), the stale nodes that were removed, and C(recover_quorum_plan).
     options:
       recover_quorum_manager:
         type: str

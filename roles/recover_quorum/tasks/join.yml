@@ -7,9 +7,11 @@
     preflight_services: false  # the plan would keep the labels of their data from the machines that were restored
 
 - name: Join | Plan the joins
-  monsterstack.swarm._cluster_plan:
-    managers: "{{ recover_quorum_managers }}"
-    workers: "{{ recover_quorum_workers }}"
+  monsterstack.swarm._controller:
+    call: cluster_plan.make
+    arguments:
+      managers: "{{ recover_quorum_managers }}"
+      workers: "{{ recover_quorum_workers }}"
   register: recover_quorum_plan
   run_once: true
 
@@ -34,7 +36,8 @@
     swarm_nodes: "{{ hostvars | monsterstack.swarm._node_specs(ansible_play_hosts, recover_quorum_pins) }}"
 
 - name: Join | Restore their labels and remove the stale nodes
-  monsterstack.swarm._swarm_twins:
+  monsterstack.swarm._swarm:
+    call: remove_stale_nodes
   delegate_to: "{{ recover_quorum_plan.primary }}"
   run_once: true
   register: recover_quorum_twins

@@ -2,6 +2,7 @@
 # The stack_secrets module leaves what a service still uses.
 - name: Clean | Remove the registry's unused secrets
   monsterstack.swarm._stack_secrets:
-    stack: registry
-    state: pruned
-    keep: "{{ __registry_plan.keep }}"
+    call: prune
+    arguments:
+      stack: registry
+      keep: "{{ __registry_plan.keep }}"

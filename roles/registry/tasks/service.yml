@@ -7,9 +7,11 @@
   block:
     - name: Service | Store certificate, key and login as secrets
       monsterstack.swarm._stack_secrets:
-        stack: registry
-        key: "{{ registry_secret_key }}"
-        secrets: "{{ __registry_secrets }}"
+        call: create
+        arguments:
+          stack: registry
+          key: "{{ registry_secret_key }}"
+          secrets: "{{ __registry_secrets }}"
       when: __registry_plan.missing | length > 0
 
     - name: Service | Inspect the service
@@ -20,8 +22,10 @@
     # Swarm pulls a tag for every new task, so each restart could upgrade the registry. Without a response the tag stays.
     - name: Service | Resolve the digest of a new image
       monsterstack.swarm._image_info:
-        references: ["{{ __registry_container.image }}"]
-        within: 20
+        call: look_up
+        arguments:
+          references: ["{{ __registry_container.image }}"]
+          within: 20
       register: __registry_resolved
       when: __registry_container.needs_digest
 

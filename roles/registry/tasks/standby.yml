@@ -1,10 +1,12 @@
 ---
 # An entry point for the end of a release.
 - name: Standby | Pull the images that the node may have to run
-  monsterstack.swarm._standby_images:
-    images: "{{ registry_standby_images }}"
-    username: "{{ registry_user }}"
-    password: "{{ registry_password }}"
+  monsterstack.swarm._registry_logins:
+    call: pull_standby
+    arguments:
+      images: "{{ registry_standby_images }}"
+      username: "{{ registry_user }}"
+      password: "{{ registry_password }}"
   register: __registry_standby
 
 - name: Standby | Warn of images that were not pulled

@@ -1,10 +1,12 @@
 ---
 - name: Trust | Install the registry's CA certificate
-  monsterstack.swarm._text_files:
-    folders: "{{ {__registry_trusted_file | dirname: '0755'} }}"
-    # A dry run before the first run has no CA.
-    files: "{{ {} if ansible_check_mode else {__registry_trusted_file: __registry_trusted_text} }}"
-    modes: "{{ {__registry_trusted_file: '0444'} }}"  # CIS 3.8
+  monsterstack.swarm._files:
+    call: write
+    arguments:
+      folders: "{{ {__registry_trusted_file | dirname: '0755'} }}"
+      # A dry run before the first run has no CA.
+      files: "{{ {} if ansible_check_mode else {__registry_trusted_file: __registry_trusted_text} }}"
+      modes: "{{ {__registry_trusted_file: '0444'} }}"  # CIS 3.8
   vars:
     __registry_trusted_file: /etc/docker/certs.d/{{ __registry_address }}/ca.crt
     __registry_trusted_text: "{{ __registry_ca_pem }}\n"

@@ -1,7 +1,10 @@
 ---
 - name: Look up the base images
   monsterstack.swarm._image_info:
-    references: "{{ __inputs.unknown_bases }}"
+    call: look_up
+    arguments:
+      references: "{{ __inputs.unknown_bases }}"
+      logins: "{{ __registries_tried }}"  # a dry run logs nobody in
   register: release_base_images
 
 - name: Resolve the stack configuration with their digests

@@ -20,8 +20,10 @@
 # Without it, the services would be deployed without their login, and could not pull later.
 - name: Store the login that the registry cannot confirm
   monsterstack.swarm._stored_login:
-    address: "{{ __run.registry }}"
-    username: "{{ registry_user | default('swarm') }}"
-    password: "{{ registry_password if registry_password is defined
-      else lookup('monsterstack.swarm.credential', 'registry_password', folder=credentials_folder) }}"
+    call: store
+    arguments:
+      address: "{{ __run.registry }}"
+      username: "{{ registry_user | default('swarm') }}"
+      password: "{{ registry_password if registry_password is defined
+        else lookup('monsterstack.swarm.credential', 'registry_password', folder=credentials_folder) }}"
   when: not ansible_check_mode

@@ -45,7 +45,9 @@
 
 - name: Install | Test a write to the storage
   monsterstack.swarm._volume_probe:
-    writes: [{place: shared, path: /mnt/shared, read_only: false}]
+    call: probe
+    arguments:
+      writes: [{place: shared, path: /mnt/shared, read_only: false}]
   register: __shared_storage_written
   # A new NFS server takes no writes in its grace period of 90 s.
   until: __shared_storage_written.writes.shared | default('') == '' or __shared_storage_written.attempts > 2

@@ -4,10 +4,11 @@
     # The databases of all nodes come first, so that no restored row names a missing file.
     - name: Backup | Take the snapshots
       monsterstack.swarm._volume_backup:
-        command: before
-        stack: "{{ stack_plan.work.stack }}"
-        release: "{{ stack_plan.work.prepare.backup }}"
-        part: "{{ item[0] }}"
+        call: back_up_before
+        arguments:
+          stack: "{{ stack_plan.work.stack }}"
+          release: "{{ stack_plan.work.prepare.backup }}"
+          part: "{{ item[0] }}"
       loop: "{{ ['databases', 'files'] | product(stack_plan.request.config.nodes.values() | list or [inventory_hostname]) }}"
       loop_control:
         label: "{{ item[0] }} on {{ item[1] }}"

@@ -13,8 +13,10 @@
   block:
     - name: Before | Wait for a running dump of MySQL, whose locks would stall the job and the site
       monsterstack.swarm._dump_hold:
-        stack: "{{ stack_plan.work.stack }}"
-        services: "{{ item.value }}"
+        call: hold
+        arguments:
+          stack: "{{ stack_plan.work.stack }}"
+          services: "{{ item.value }}"
       loop: "{{ __stack_step.dumps | default({}) | dict2items }}"
       loop_control: {label: "{{ item.key }}"}
       delegate_to: "{{ item.key }}"
@@ -34,6 +36,8 @@
   always:
     - name: Before | Let the dumps start again
       monsterstack.swarm._dump_hold:
-        stack: "{{ stack_plan.work.stack }}"
+        call: hold
+        arguments:
+          stack: "{{ stack_plan.work.stack }}"
       loop: "{{ __stack_step.dumps | default({}) | list }}"
       delegate_to: "{{ item }}"

@@ -6,6 +6,8 @@
   register: __stack_rendered
 
 - name: Compose file | Save the stack file on the manager
-  monsterstack.swarm._private_file:
-    path: "{{ stack_dir }}/{{ stack_name }}/compose.yml"
-    text: "{{ __stack_rendered.text }}"
+  monsterstack.swarm._files:
+    call: write_private
+    arguments:
+      path: "{{ stack_dir }}/{{ stack_name }}/compose.yml"
+      text: "{{ __stack_rendered.text }}"

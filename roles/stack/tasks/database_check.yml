@@ -16,8 +16,10 @@
 
     - name: Database check | Check both databases
       monsterstack.swarm._database_copy:
-        service: "{{ stack_plan.work.stack }}_{{ __stack_database.service }}"
-        target: "{{ __stack_database.database }}"
+        call: copy
+        arguments:
+          service: "{{ stack_plan.work.stack }}_{{ __stack_database.service }}"
+          target: "{{ __stack_database.database }}"
       check_mode: true
       loop: "{{ stack_plan.request.config.nodes.values() | list }}"
       delegate_to: "{{ item }}"

@@ -11,11 +11,15 @@
 # The page stays only behind a failed run that leaves the writers stopped.
 - name: Database end | Turn the maintenance page off
   monsterstack.swarm._database_reopen:
-    stack: "{{ stack_plan.work.stack }}"
+    call: reopen
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
   when: __stack_is_copying | default(false) or stack_record.outcome.rollback | default(none) is truthy
     or not stack_record.outcome.in_step | default(true)
 
 - name: Database end | Record the move
-  monsterstack.swarm._database_moved:
-    stack: "{{ stack_plan.work.stack }}"
+  monsterstack.swarm._database_move:
+    call: record
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
   when: not ansible_check_mode

@@ -2,8 +2,10 @@
 # A bad release returns to the old database only if PostgreSQL's primary shows that nothing has changed the copy.
 - name: Database failure | Lock the clients out, unless one has written
   monsterstack.swarm._database_writes:
-    database: "{{ __stack_database.database }}"
-    fingerprint: "{{ __stack_fingerprint }}"
+    call: lock_unless_written
+    arguments:
+      database: "{{ __stack_database.database }}"
+      fingerprint: "{{ __stack_fingerprint }}"
   loop: "{{ (stack_plan.request.config.cluster.postgres or [inventory_hostname]) if __stack_fingerprint else [] }}"
   delegate_to: "{{ item }}"
   register: __stack_writes

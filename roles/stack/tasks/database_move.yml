@@ -20,15 +20,19 @@
 
     - name: Database move | Copy and compare the data
       monsterstack.swarm._database_copy:
-        service: "{{ stack_plan.work.stack }}_{{ __stack_database.service }}"
-        target: "{{ __stack_database.database }}"
+        call: copy
+        arguments:
+          service: "{{ stack_plan.work.stack }}_{{ __stack_database.service }}"
+          target: "{{ __stack_database.database }}"
       delegate_to: "{{ (__stack_sources.results | selectattr('database', 'defined') | first).item }}"
       register: __stack_copied
 
     - name: Database move | Stop the old database, and hand over
-      monsterstack.swarm._database_handover:
-        service: "{{ stack_plan.work.stack }}_{{ __stack_database.service }}"
-        fingerprint: "{{ __stack_copied.fingerprint }}"
+      monsterstack.swarm._database_move:
+        call: hand_over
+        arguments:
+          service: "{{ stack_plan.work.stack }}_{{ __stack_database.service }}"
+          fingerprint: "{{ __stack_copied.fingerprint }}"
 
     - name: Database move | Mark the copy as complete
       ansible.builtin.set_fact:

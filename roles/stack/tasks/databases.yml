@@ -2,9 +2,11 @@
 # The first member that is healthy does the work.
 - name: Databases | Create the databases, and set their restore points
   monsterstack.swarm._pgcluster:
-    command: provide
-    request: {release: "{{ stack_plan.work.prepare.restore_point }}"}
-    required: "{{ item == __stack_members | last }}"
+    call: execute
+    arguments:
+      command: provide
+      request: {release: "{{ stack_plan.work.prepare.restore_point }}"}
+      required: "{{ item == __stack_members | last }}"
   vars:
     __stack_members: "{{ stack_plan.request.config.cluster.postgres or [inventory_hostname] }}"
   loop: "{{ __stack_members }}"

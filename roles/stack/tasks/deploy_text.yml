@@ -7,9 +7,11 @@
   environment: "{{ stack_plan.environment | default({}) }}"
   block:
     - name: Deploy | Write the file
-      monsterstack.swarm._private_file:
-        path: "{{ __stack_file }}"
-        text: "{{ lookup('monsterstack.swarm._with_passwords', __stack_text) }}"
+      monsterstack.swarm._files:
+        call: write_private
+        arguments:
+          path: "{{ __stack_file }}"
+          text: "{{ lookup('monsterstack.swarm._with_passwords', __stack_text) }}"
       register: __stack_deployed  # a file that cannot be written is a failed deployment
       changed_when: false
 

@@ -14,8 +14,10 @@
 # Only its node knows what a health check said, or why a pull failed: Swarm reports "No such image" for every cause.
 - name: Failure | Read from the nodes why their tasks ended
   monsterstack.swarm._task_cause_info:
-    container: "{{ item.container | default(omit) }}"
-    task: "{{ item.task | default(omit) }}"
+    call: read_cause
+    arguments:
+      container: "{{ item.container | default(omit) }}"
+      task: "{{ item.task | default(omit) }}"
   loop: >-
     {{ stack_record.to_explain | default(stack_result.ended | default([]) + stack_result.unpulled | default([]))
        | selectattr('node', 'in', stack_plan.request.config.nodes) }}

@@ -2,16 +2,21 @@
 # A release has just resolved its images.
 - name: Inspect | Look the images up
   monsterstack.swarm._image_info:
-    references: "{{ stack_plan.work.inspect.references }}"
+    call: look_up
+    arguments:
+      references: "{{ stack_plan.work.inspect.references }}"
+      logins: "{{ __stack_registry_logins | default([]) }}"
   register: __stack_images
   when: stack_plan.work.inspect.references | length > 0
 
 - name: Inspect | Inspect the volumes and folders on the nodes
   monsterstack.swarm._volume_probe:
-    node: "{{ item.node }}"
-    volumes: "{{ item.volumes }}"
-    paths: "{{ item.paths }}"
-    writes: "{{ item.writes }}"
+    call: probe
+    arguments:
+      node: "{{ item.node }}"
+      volumes: "{{ item.volumes }}"
+      paths: "{{ item.paths }}"
+      writes: "{{ item.writes }}"
   loop: "{{ stack_plan.work.inspect.questions }}"
   loop_control: {label: "{{ item.node }}"}
   delegate_to: "{{ stack_plan.request.config.nodes[item.node] }}"

@@ -2,14 +2,15 @@
 # For volume_keep.yml. The copy follows the stop, so it has every acknowledged write. The deployment ends the stop.
 - name: Keep data | Find the node of each volume
   monsterstack.swarm._volume_keep:
-    state: placed
-    merges: "{{ stack_plan.request.config.kept.copies }}"
-    hosts: "{{ stack_plan.request.config.nodes }}"
+    call: place
+    arguments:
+      merges: "{{ stack_plan.request.config.kept.copies }}"
+      hosts: "{{ stack_plan.request.config.nodes }}"
   register: __stack_keeping
 
 - name: Keep data | Find the nodes that lack rsync
   monsterstack.swarm._volume_copy:
-    state: measured
+    call: measure
   loop: "{{ __stack_keeping.nodes if __stack_keeping.transfers else [] }}"
   delegate_to: "{{ item }}"
   register: __stack_measured
@@ -22,15 +23,17 @@
 
 - name: Keep data | Stop the services, and keep their containers
   monsterstack.swarm._volume_keep:
-    state: halted
-    stack: "{{ stack_plan.work.stack }}"
-    services: "{{ stack_plan.request.config.kept.services }}"
+    call: stop
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
+      services: "{{ stack_plan.request.config.kept.services }}"
 
 - name: Keep data | Copy the files out of the containers and saved copies
   monsterstack.swarm._volume_keep:
-    state: exported
-    node: "{{ item }}"
-    merges: "{{ __stack_keeping.merges }}"
+    call: export
+    arguments:
+      node: "{{ item }}"
+      merges: "{{ __stack_keeping.merges }}"
   loop: "{{ __stack_keeping.nodes }}"
   delegate_to: "{{ item }}"
 
@@ -43,17 +46,19 @@
 
 - name: Keep data | Merge the files into the volumes
   monsterstack.swarm._volume_keep:
-    state: merged
-    stack: "{{ stack_plan.work.stack }}"
-    merges: ["{{ item }}"]
+    call: fill
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
+      merges: ["{{ item }}"]
   loop: "{{ __stack_keeping.merges }}"
   loop_control: {label: "{{ item.volume }}"}
   delegate_to: "{{ item.node }}"
 
 - name: Keep data | Remove the scratch volumes and the merged saved copies
   monsterstack.swarm._volume_keep:
-    state: cleaned
-    node: "{{ item }}"
-    merges: "{{ __stack_keeping.merges }}"
+    call: clean
+    arguments:
+      node: "{{ item }}"
+      merges: "{{ __stack_keeping.merges }}"
   loop: "{{ __stack_keeping.nodes }}"
   delegate_to: "{{ item }}"

@@ -1,9 +1,11 @@
 ---
 # A start-first update has left a service on fewer nodes or zones than before.
 - name: Spread | Move tasks to the nodes that lost theirs
-  monsterstack.swarm._stack_spread:
-    stack: "{{ stack_plan.work.stack }}"
-    before: "{{ stack_plan.work.finish.spread }}"
+  monsterstack.swarm._service_spread:
+    call: restore_spread
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
+      before: "{{ stack_plan.work.finish.spread }}"
   register: __stack_spread
 
 - name: Spread | Complete the release

@@ -13,23 +13,32 @@
 
     - name: Keep transfer | Serve the files
       monsterstack.swarm._volume_copy:
-        state: served
-        copies: "{{ __stack_copies }}"
+        call: serve
+        arguments:
+          copies: "{{ __stack_copies }}"
       delegate_to: "{{ __stack_transfer.sender }}"
       register: __stack_served
 
-    - name: Keep transfer | Copy the files, and verify them
+    - name: Keep transfer | Copy the files
       monsterstack.swarm._volume_copy:
-        state: "{{ item }}"
-        copies: "{{ __stack_copies }}"
-        address: "{{ __stack_served.address }}"
-        size: "{{ __stack_transfer.size }}"
-      loop: [copied, completed]
+        call: begin
+        arguments:
+          copies: "{{ __stack_copies }}"
+          address: "{{ __stack_served.address }}"
+          size: "{{ __stack_transfer.size }}"
+      delegate_to: "{{ __stack_transfer.receiver }}"
+
+    - name: Keep transfer | Verify the files
+      monsterstack.swarm._volume_copy:
+        call: complete
+        arguments:
+          copies: "{{ __stack_copies }}"
+          address: "{{ __stack_served.address }}"
       delegate_to: "{{ __stack_transfer.receiver }}"
   always:
     - name: Keep transfer | Remove the containers
       monsterstack.swarm._volume_copy:
-        state: cleaned
+        call: clean
       loop: ["{{ __stack_transfer.sender }}", "{{ __stack_transfer.receiver }}"]
       delegate_to: "{{ item }}"
 

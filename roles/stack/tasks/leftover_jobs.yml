@@ -1,8 +1,10 @@
 ---
 - name: Leftover jobs | Remove the ended jobs of an interrupted release
-  monsterstack.swarm._job_absent:
-    stack: "{{ stack_plan.work.stack }}"
-    service: "{{ item }}"
+  monsterstack.swarm._stack_obstacles:
+    call: remove_job
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
+      service: "{{ item }}"
   loop: "{{ stack_plan.work.finish.unrecorded_jobs }}"
 
 - name: Leftover jobs | Complete the release

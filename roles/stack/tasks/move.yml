@@ -2,11 +2,13 @@
 # An entry point, under the locks of cluster and stack. No step changes the source.
 - name: Move | Plan the move
   monsterstack.swarm._volume_move_plan:
-    stack: "{{ stack_name }}"
-    volume: "{{ stack_move.volume }}"
-    to: "{{ stack_move.to }}"
-    pins: "{{ stack_move.pins | default([]) }}"
-    shared: "{{ stack_volumes[stack_move.volume].shared | default(false) }}"
+    call: plan
+    arguments:
+      stack: "{{ stack_name }}"
+      volume: "{{ stack_move.volume }}"
+      to: "{{ stack_move.to }}"
+      pins: "{{ stack_move.pins | default([]) }}"
+      shared: "{{ stack_volumes[stack_move.volume].shared | default(false) }}"
   register: __stack_move_plan
 
 - name: Move | Reject nodes that this run cannot reach
@@ -23,8 +25,9 @@
 
 - name: Move | Measure the data
   monsterstack.swarm._volume_copy:
-    state: measured
-    copies: "{{ __stack_move.copies if item == __stack_move.sender else [] }}"
+    call: measure
+    arguments:
+      copies: "{{ __stack_move.copies if item == __stack_move.sender else [] }}"
   loop: "{{ __stack_move_nodes }}"
   delegate_to: "{{ stack_nodes[item] }}"
   register: __stack_measured
@@ -43,15 +46,19 @@
   changed_when: ansible_check_mode and __stack_move.needed
 
 - name: Move | Protect the data outside volumes
-  monsterstack.swarm._container_data:
-    stack: "{{ stack_name }}"
-    services: "{{ __stack_move.services }}"
+  monsterstack.swarm._controller:
+    call: container_data.protect
+    arguments:
+      stack: "{{ stack_name }}"
+      services: "{{ __stack_move.services }}"
   register: __stack_protected
   when: __stack_move.needed
 
 - name: Move | Save a copy of that data
   monsterstack.swarm._container_save:
-    tasks: "{{ item.tasks }}"
+    call: save
+    arguments:
+      tasks: "{{ item.tasks }}"
   loop: "{{ __stack_protected.to_save | default([]) }}"
   loop_control: {label: "{{ item.node }}"}
   delegate_to: "{{ item.node }}"
@@ -65,7 +72,9 @@
   block:
     - name: Move | Move the pins
       monsterstack.swarm._stack_data:
-        labels: "{{ __stack_move.labels }}"
+        call: prepare
+        arguments:
+          labels: "{{ __stack_move.labels }}"
       when: __stack_move.labels | length > 0
 
     - name: Move | Deploy the services
@@ -78,15 +87,18 @@
     # Before the verdict: the data is there now, and no rollback may lead to the source.
     - name: Move | Record the release
       monsterstack.swarm._stack_release:
-        stack: "{{ stack_name }}"
-        state: recorded
-        compose: "{{ __stack_move.document }}"
-        who: "{{ stack_who }}"
-        keep: "{{ stack_releases_kept }}"
+        call: record
+        arguments:
+          stack: "{{ stack_name }}"
+          compose: "{{ __stack_move.document }}"
+          who: "{{ stack_who }}"
+          keep: "{{ stack_releases_kept }}"
 
     - name: Move | Remove the pin of a volume that is shared now
       monsterstack.swarm._stack_data:
-        labels: "{{ dict(__stack_move.unpinned | product([''])) }}"
+        call: prepare
+        arguments:
+          labels: "{{ dict(__stack_move.unpinned | product([''])) }}"
       when: __stack_move.unpinned | length > 0
 
     - name: Move | Wait until the services are healthy

@@ -16,34 +16,38 @@
 
     - name: Copy | Serve the volumes
       monsterstack.swarm._volume_copy:
-        state: served
-        copies: "{{ __stack_move.copies }}"
+        call: serve
+        arguments:
+          copies: "{{ __stack_move.copies }}"
       delegate_to: "{{ stack_nodes[__stack_move.sender] }}"
       register: __stack_served
       when: __stack_move_nodes | length > 1
 
     - name: Copy | Copy while the services run
       monsterstack.swarm._volume_copy:
-        state: copied
-        copies: "{{ __stack_move.copies }}"
-        address: "{{ __stack_served.address | default('') }}"
-        size: "{{ __stack_measured.results[0].size }}"
+        call: begin
+        arguments:
+          copies: "{{ __stack_move.copies }}"
+          address: "{{ __stack_served.address | default('') }}"
+          size: "{{ __stack_measured.results[0].size }}"
       delegate_to: "{{ stack_nodes[__stack_move.receiver] }}"
 
     - name: Copy | Stop the services
-      monsterstack.swarm._stack_state:
-        stack: "{{ stack_name }}"
-        services: "{{ __stack_move.services }}"
-        state: stopped
-        timeout: "{{ stack_timeout | int or omit }}"
+      monsterstack.swarm._service_spread:
+        call: stop
+        arguments:
+          stack: "{{ stack_name }}"
+          services: "{{ __stack_move.services }}"
+          timeout: "{{ stack_timeout | int or omit }}"
       register: __stack_halted
 
     - name: Copy | Copy the rest, and verify every file
       monsterstack.swarm._volume_copy:
-        state: completed
-        copies: "{{ __stack_move.copies }}"
-        address: "{{ __stack_served.address | default('') }}"
-        stack: "{{ stack_name }}"
+        call: complete
+        arguments:
+          copies: "{{ __stack_move.copies }}"
+          address: "{{ __stack_served.address | default('') }}"
+          stack: "{{ stack_name }}"
       delegate_to: "{{ stack_nodes[__stack_move.receiver] }}"
       register: __stack_copied
 
@@ -53,10 +57,11 @@
       when: __stack_copied.lines | length > 0
   rescue:
     - name: Copy | Start the services on the source again
-      monsterstack.swarm._stack_state:
-        stack: "{{ stack_name }}"
-        services: "{{ __stack_move.services }}"
-        state: started
+      monsterstack.swarm._service_spread:
+        call: start
+        arguments:
+          stack: "{{ stack_name }}"
+          services: "{{ __stack_move.services }}"
       when: __stack_halted is defined
 
     - name: Copy | End the move
@@ -68,7 +73,7 @@
   always:
     - name: Copy | Remove the containers
       monsterstack.swarm._volume_copy:
-        state: cleaned
+        call: clean
       loop: "{{ __stack_move_nodes if __stack_move_nodes | length > 1 else [] }}"
       delegate_to: "{{ stack_nodes[item] }}"
 

@@ -11,10 +11,12 @@
 
 - name: Prepare | Give the old and the new release each other's assets
   monsterstack.swarm._asset_volumes:
-    stack: "{{ stack_plan.work.stack }}"
-    exchanges: "{{ stack_plan.work.prepare.assets[item] }}"
-    is_return: "{{ stack_plan.request.config.recorded > 0 }}"
-    logins: "{{ __every_login | default([]) }}"
+    call: exchange_assets
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
+      exchanges: "{{ stack_plan.work.prepare.assets[item] }}"
+      is_return: "{{ stack_plan.request.config.recorded > 0 }}"
+      logins: "{{ __every_login | default([]) }}"
   loop: "{{ stack_plan.work.prepare.assets | list }}"
   delegate_to: "{{ item }}"
   vars:
@@ -32,7 +34,9 @@
 
 - name: Prepare | Save a copy of the data outside volumes
   monsterstack.swarm._container_save:
-    tasks: "{{ item.tasks }}"
+    call: save
+    arguments:
+      tasks: "{{ item.tasks }}"
   loop: "{{ stack_plan.to_save | default([]) }}"
   loop_control: {label: "{{ item.node }}"}
   delegate_to: "{{ item.node }}"
@@ -54,8 +58,10 @@
 
 - name: Prepare | Pin volumes to their nodes, and create shared folders
   monsterstack.swarm._stack_data:
-    labels: "{{ stack_plan.work.prepare.data.labels | default({}) }}"
-    folders: "{{ stack_plan.work.prepare.data.folders | default([]) }}"
+    call: prepare
+    arguments:
+      labels: "{{ stack_plan.work.prepare.data.labels | default({}) }}"
+      folders: "{{ stack_plan.work.prepare.data.folders | default([]) }}"
   when: stack_plan.work.prepare.data | length > 0
 
 - name: Prepare | Copy local data folders into their new volumes
@@ -67,7 +73,9 @@
 
 - name: Prepare | Make the new volumes writable
   monsterstack.swarm._stack_data:
-    volumes: "{{ item.labels }}"
+    call: open_volumes
+    arguments:
+      volumes: "{{ item.labels }}"
   loop: "{{ stack_plan.work.prepare.data.volumes | default([]) | selectattr('node', 'in', stack_plan.request.config.nodes) | list }}"
   loop_control: {label: "{{ item.node }}"}
   delegate_to: "{{ stack_plan.request.config.nodes[item.node] }}"
@@ -79,15 +87,19 @@
 
 - name: Prepare | Remove what is in the way of new services
   monsterstack.swarm._stack_obstacles:
-    stack: "{{ stack_plan.work.stack }}"
-    obstacles: "{{ stack_plan.work.prepare.leftovers }}"
+    call: clear
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
+      obstacles: "{{ stack_plan.work.prepare.leftovers }}"
   when: stack_plan.work.prepare.leftovers | length > 0
 
 # Before the jobs, which may need them.
 - name: Prepare | Start the workers that have ended
-  monsterstack.swarm._stack_workers:
-    stack: "{{ stack_plan.work.stack }}"
-    services: "{{ stack_plan.work.prepare.workers }}"
+  monsterstack.swarm._stack:
+    call: start_workers
+    arguments:
+      stack: "{{ stack_plan.work.stack }}"
+      services: "{{ stack_plan.work.prepare.workers }}"
   when: stack_plan.work.prepare.workers | length > 0
 
 - name: Prepare | Provide the databases
@@ -111,8 +123,10 @@
 
 # Before the jobs and the new tasks, which may read every file of a folder.
 - name: Prepare | Remove the deleted files of mounted folders
-  monsterstack.swarm._mount_points:
-    volumes: "{{ stack_plan.work.prepare.mount_points.leaving }}"
+  monsterstack.swarm._stack:
+    call: remove_mount_points
+    arguments:
+      volumes: "{{ stack_plan.work.prepare.mount_points.leaving }}"
   loop: "{{ stack_plan.request.config.nodes.values() | list if stack_plan.work.prepare.mount_points.leaving else [] }}"
   delegate_to: "{{ item }}"
   vars:

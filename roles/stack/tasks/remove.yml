@@ -2,9 +2,13 @@
 # Called by name, on a manager.
 - name: Remove | Remove the stack and its maintenance page
   monsterstack.swarm._stack_absent:
-    stack: "{{ stack_name }}"
-    alone: "{{ stack_alone }}"
-    keep: "{{ stack_keep_volumes }}"
+    call: remove_stack
+    arguments:
+      stack: "{{ stack_name }}"
+      alone: "{{ stack_alone }}"
+      keep: "{{ stack_keep_volumes }}"
+      keep_secrets: "{{ __stack_keeps_secrets | default(false) }}"
+      built: "{{ __stack_built_images | default([]) }}"
   register: stack_removed
 
 - name: Remove | Remove its sources from a builder outside the swarm

@@ -2,12 +2,14 @@
 # Called by name, on every node after remove.yml.
 - name: Remove data | Clean up the node
   monsterstack.swarm._stack_absent:
-    stack: "{{ stack_name }}"
-    scope: volumes
-    gone: "{{ stack_gone }}"
-    keep: "{{ stack_keep_volumes }}"
-    folder: "{{ stack_dir }}/{{ stack_name }}"  # an environment may have passwords
-    contexts: &contexts "{{ images_build_dir | default('/var/lib/monsterstack-swarm/build') }}/monsterstack-contexts/{{ stack_name }}"
+    call: clean_node
+    arguments:
+      stack: "{{ stack_name }}"
+      gone: "{{ stack_gone }}"
+      keep: "{{ stack_keep_volumes }}"
+      images: "{{ __stack_unused_images | default([]) }}"
+      folder: "{{ stack_dir }}/{{ stack_name }}"  # an environment may have passwords
+      contexts: &contexts "{{ images_build_dir | default('/var/lib/monsterstack-swarm/build') }}/monsterstack-contexts/{{ stack_name }}"
   register: stack_volumes_removed
   when: stack_host_info.engine.state | default('running') == 'running'
 

@@ -5,8 +5,10 @@
   block:
     - name: Rollback | Save a copy of what the new tasks wrote outside their volumes
       monsterstack.swarm._container_save:
-        stack: "{{ stack_plan.work.stack }}"
-        services: "{{ stack_plan.plan | dict2items | rejectattr('value.action', 'equalto', 'unchanged') | map(attribute='key') }}"
+        call: save
+        arguments:
+          stack: "{{ stack_plan.work.stack }}"
+          services: "{{ stack_plan.plan | dict2items | rejectattr('value.action', 'equalto', 'unchanged') | map(attribute='key') }}"
       loop: "{{ stack_plan.request.config.nodes.values() | list }}"
       delegate_to: "{{ item }}"
 
@@ -25,23 +27,28 @@
 
     - name: Rollback | Read the last good release
       monsterstack.swarm._stack_release:
-        stack: "{{ stack_plan.work.stack }}"
-        state: read
-        release: "{{ stack_plan.work.current.number }}"
-        volumes: "{{ stack_plan.request.config.volumes }}"
-        recreate: "{{ stack_plan.obstacles.services | default([]) }}"
-        gate_before: "{{ stack_plan.gate_before | default(omit, true) }}"
+        call: read
+        arguments:
+          stack: "{{ stack_plan.work.stack }}"
+          release: "{{ stack_plan.work.current.number }}"
+          volumes: "{{ stack_plan.request.config.volumes }}"
+          recreate: "{{ stack_plan.obstacles.services | default([]) }}"
+          gate_before: "{{ stack_plan.gate_before | default(omit, true) }}"
       register: __stack_last
 
     - name: Rollback | Restore its stack file
-      monsterstack.swarm._private_file:
-        path: "{{ stack_plan.request.folder }}/compose.yml"
-        text: "{{ stack_record.head ~ lookup('monsterstack.swarm._with_passwords', __stack_last.redeployable_text, as_variables=true) }}"
+      monsterstack.swarm._files:
+        call: write_private
+        arguments:
+          path: "{{ stack_plan.request.folder }}/compose.yml"
+          text: "{{ stack_record.head ~ lookup('monsterstack.swarm._with_passwords', __stack_last.redeployable_text, as_variables=true) }}"
 
     - name: Rollback | Remove what Swarm cannot update in place
       monsterstack.swarm._stack_obstacles:
-        stack: "{{ stack_plan.work.stack }}"
-        obstacles: "{{ __stack_last.obstacles }}"
+        call: clear
+        arguments:
+          stack: "{{ stack_plan.work.stack }}"
+          obstacles: "{{ __stack_last.obstacles }}"
       when: __stack_last.obstacles | default({}) | length > 0
 
     # Also those that an interrupted run had begun. By name: `docker stack deploy --prune` would run jobs again.
@@ -56,8 +63,10 @@
       delay: "{{ __stack_pause }}"
 
     - name: Rollback | Remove the files that the bad release added to mounted folders
-      monsterstack.swarm._mount_points:
-        volumes: "{{ stack_plan.work.prepare.mount_points.added }}"
+      monsterstack.swarm._stack:
+        call: remove_mount_points
+        arguments:
+          volumes: "{{ stack_plan.work.prepare.mount_points.added }}"
       loop: "{{ stack_plan.request.config.nodes.values() | list if stack_plan.work.prepare.mount_points.added else [] }}"
       delegate_to: "{{ item }}"
       vars:
@@ -88,10 +97,12 @@
 
     - name: Rollback | Reopen the site after a database's move, once it responds
       monsterstack.swarm._database_reopen:
-        stack: "{{ stack_plan.work.stack }}"
-        services: "{{ __stack_last.services | reject('in', stack_plan.ill) }}"
-        before: "{{ __stack_last.versions }}"
-        patience: "{{ stack_patience }}"
+        call: reopen
+        arguments:
+          stack: "{{ stack_plan.work.stack }}"
+          services: "{{ __stack_last.services | reject('in', stack_plan.ill) }}"
+          before: "{{ __stack_last.versions }}"
+          patience: "{{ stack_patience }}"
       when: __stack_database is truthy
 
     - name: Rollback | Wait for the services to converge
@@ -106,19 +117,22 @@
       register: __stack_restored
 
     - name: Rollback | Restore the spread
-      monsterstack.swarm._stack_spread:
-        stack: "{{ stack_plan.work.stack }}"
-        before: "{{ stack_plan.work.finish.spread }}"
+      monsterstack.swarm._service_spread:
+        call: restore_spread
+        arguments:
+          stack: "{{ stack_plan.work.stack }}"
+          before: "{{ stack_plan.work.finish.spread }}"
       when: __stack_restored.verdict == 'converged' and stack_plan.work.finish.spread | length > 0
 
     # Otherwise the next release would take the older digests from the record.
     - name: Rollback | Record the newer images of services with data
       monsterstack.swarm._stack_release:
-        stack: "{{ stack_plan.work.stack }}"
-        state: restored
-        release: "{{ stack_plan.work.current.number }}"
-        who: "{{ stack_plan.request.who }}"
-        keep: "{{ stack_plan.request.releases_kept }}"
+        call: record_rollback
+        arguments:
+          stack: "{{ stack_plan.work.stack }}"
+          release: "{{ stack_plan.work.current.number }}"
+          who: "{{ stack_plan.request.who }}"
+          keep: "{{ stack_plan.request.releases_kept }}"
       when: __stack_last.newer_images is defined and __stack_restored.verdict == 'converged'
   rescue:
     - name: Rollback | Keep the error for the outcome

@@ -25,10 +25,12 @@
 
         - name: Reopen the site after a database's move, once it responds
           monsterstack.swarm._database_reopen:
-            stack: "{{ stack_plan.work.stack }}"
-            services: "{{ stack_plan.work.verify.services | reject('in', stack_plan.ill) }}"
-            before: "{{ stack_plan.request.state.versions }}"
-            patience: "{{ stack_patience }}"
+            call: reopen
+            arguments:
+              stack: "{{ stack_plan.work.stack }}"
+              services: "{{ stack_plan.work.verify.services | reject('in', stack_plan.ill) }}"
+              before: "{{ stack_plan.request.state.versions }}"
+              patience: "{{ stack_patience }}"
           when: __stack_database is truthy
       rescue:
         - name: Fail a release whose job or early service has failed
@@ -107,9 +109,11 @@
 
     # A task loses a config with its mount point, and a failed release may have left that task in place.
     - name: Give the deleted files of mounted folders back to the old tasks
-      monsterstack.swarm._stack_workers:
-        stack: "{{ stack_plan.work.stack }}"
-        tasks: "{{ stack_plan.work.prepare.mount_points.tasks }}"
+      monsterstack.swarm._stack:
+        call: start_workers
+        arguments:
+          stack: "{{ stack_plan.work.stack }}"
+          tasks: "{{ stack_plan.work.prepare.mount_points.tasks }}"
       when:
         - __stack_unmounted | default({}) is changed
         - stack_plan is not failed and stack_plan.work.prepare.mount_points.tasks | length > 0

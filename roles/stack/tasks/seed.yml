@@ -23,10 +23,11 @@
 
     - name: Seed | Write the tar file
       monsterstack.swarm._volume_import:
-        state: packed
-        source: "{{ __stack_seed.path }}"
-        tracked_only: "{{ __stack_seed.tracked_only }}"
-        file: "{{ __stack_seed_folder.path }}/{{ __stack_seed.volume }}.tar"
+        call: pack
+        arguments:
+          source: "{{ __stack_seed.path }}"
+          tracked_only: "{{ __stack_seed.tracked_only }}"
+          file: "{{ __stack_seed_folder.path }}/{{ __stack_seed.volume }}.tar"
       register: __stack_seed_packed
       delegate_to: localhost
       become: false
@@ -43,14 +44,16 @@
 
     - name: Seed | Fill a scratch volume
       monsterstack.swarm._volume_restore:
-        state: staged
-        volumes: "{{ __stack_seed_volumes }}"
+        call: stage
+        arguments:
+          volumes: "{{ __stack_seed_volumes }}"
       delegate_to: "{{ __stack_seed_node }}"
 
     - name: Seed | Move the files into the volume
       monsterstack.swarm._volume_restore:
-        state: replaced
-        volumes: "{{ __stack_seed_volumes }}"
+        call: replace
+        arguments:
+          volumes: "{{ __stack_seed_volumes }}"
       delegate_to: "{{ __stack_seed_node }}"
   always:
     - name: Seed | Remove the tar file on the controller
@@ -64,6 +67,7 @@
 
     - name: Seed | Remove the scratch volume
       monsterstack.swarm._volume_restore:
-        state: discarded
-        volumes: "{{ __stack_seed_volumes }}"
+        call: discard
+        arguments:
+          volumes: "{{ __stack_seed_volumes }}"
       delegate_to: "{{ __stack_seed_node }}"

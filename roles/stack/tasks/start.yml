@@ -1,10 +1,11 @@
 ---
 # An entry point, for services that stop.yml has stopped.
 - name: Start | Restore the services' replicas
-  monsterstack.swarm._stack_state:
-    stack: "{{ stack_name }}"
-    services: "{{ stack_services or omit }}"
-    state: started
+  monsterstack.swarm._service_spread:
+    call: start
+    arguments:
+      stack: "{{ stack_name }}"
+      services: "{{ stack_services or omit }}"
 
 - name: Start | Wait for the services to converge
   monsterstack.swarm.stack_verdict:

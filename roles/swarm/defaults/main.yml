@@ -1,5 +1,5 @@
 ---
-# What `monsterstack.swarm._cluster_plan` decided; the playbook asks it once for all hosts.
+# What `cluster_plan.make` decided; the playbook asks it once for all hosts.
 # swarm_plan: {}
 
 # Every node of the cluster: {hostname or id, labels, availability, pins}; the playbook makes the list

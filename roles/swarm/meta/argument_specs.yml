@@ -8,7 +8,7 @@ argument_specs:
       swarm_plan:
         type: dict
         required: true
-        description: The result of C(_cluster_plan).
+        description: The result of C(cluster_plan.make).
       swarm_nodes:
         type: list
         elements: dict

@@ -1,5 +1,7 @@
 ---
 - name: Autolock | Turn autolock on or off
-  monsterstack.swarm._swarm_settings:
-    autolock: "{{ swarm_autolock }}"
+  monsterstack.swarm._swarm:
+    call: update_settings
+    arguments:
+      autolock: "{{ swarm_autolock }}"
   when: inventory_hostname == swarm_plan.primary

@@ -14,13 +14,15 @@
     # An idle engine pings one peer per second, in a new order each round. So a peer may wait two rounds for gossip.
     __swarm_seconds: "{{ __swarm_patience | default(10) + 2 * __swarm_count | int + (0 if __swarm_rounds | int == 1 else 4 * __swarm_rounds | int) }}"
   monsterstack.swarm._node_checkup:
-    address: "{{ __swarm_peers[inventory_hostname] }}"
-    peers: "{{ __swarm_peers | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
-    managers: "{{ swarm_managers }}"
-    data_port: "{{ __swarm_peer_port }}"
-    data_root: "{{ swarm_host_info.engine.data_root }}"
-    containerd_root: "{{ swarm_host_info.engine.containerd_root }}"
-    seconds: "{{ __swarm_seconds }}"
+    call: examine
+    arguments:
+      address: "{{ __swarm_peers[inventory_hostname] }}"
+      peers: "{{ __swarm_peers | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
+      managers: "{{ swarm_managers }}"
+      data_port: "{{ __swarm_peer_port }}"
+      data_root: "{{ swarm_host_info.engine.data_root }}"
+      containerd_root: "{{ swarm_host_info.engine.containerd_root }}"
+      seconds: "{{ __swarm_seconds }}"
   register: swarm_checkup
   # A node hears only those that send while it listens. With fewer forks than nodes the last would
   # begin when the first have ended, so all work in the background then.
@@ -31,6 +33,8 @@
 
 - name: Checkup | Wait for the test results
   monsterstack.swarm._node_checkup:
-    job: "{{ swarm_checkup.ansible_job_id }}"
+    call: collect
+    arguments:
+      job: "{{ swarm_checkup.ansible_job_id }}"
   register: swarm_checkup_late
   when: swarm_checkup.ansible_job_id is defined

@@ -12,8 +12,10 @@
 # Before anything joins: a dead manager counts, a new one beside it would have to outvote it.
 - name: Enter | Demote the stale managers of reinstalled machines
   monsterstack.swarm._swarm_members:
-    demote: "{{ __swarm_earlier_managers }}"
-    timeout: "{{ swarm_join_timeout }}"
+    call: change
+    arguments:
+      demote: "{{ __swarm_earlier_managers }}"
+      timeout: "{{ swarm_join_timeout }}"
   delegate_to: "{{ swarm_plan.primary }}"
   run_once: true
   when: __swarm_earlier_managers | length > 0

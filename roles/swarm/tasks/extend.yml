@@ -7,16 +7,17 @@
 
 - name: Extend | Read the expired certificate
   monsterstack.swarm._node_certificate:
-    step: read
+    call: read
   register: __swarm_certificate
   when: inventory_hostname in __swarm_expired.nodes
 
 - name: Extend | Sign the certificates with the swarm's CA
   monsterstack.swarm._node_certificate:
-    step: sign
-    certificates: "{{ dict(__swarm_read | zip(__swarm_read | map('extract', hostvars, ['__swarm_certificate', 'certificate']))) }}"
-    managers: "{{ swarm_managers }}"
-    unlock_keys: "{{ __swarm_unlock_keys }}"
+    call: sign
+    arguments:
+      certificates: "{{ dict(__swarm_read | zip(__swarm_read | map('extract', hostvars, ['__swarm_certificate', 'certificate']))) }}"
+      managers: "{{ swarm_managers }}"
+      unlock_keys: "{{ __swarm_unlock_keys }}"
   vars:
     __swarm_read: "{{ __swarm_expired.nodes | select('in', ansible_play_hosts) }}"
   delegate_to: "{{ __swarm_expired.signer }}"
@@ -32,7 +33,8 @@
 
 - name: Extend | Restart the engine with the extended certificate
   monsterstack.swarm._node_certificate:
-    step: install
-    expired: "{{ __swarm_certificate.certificate }}"
-    extended: "{{ __swarm_signed.certificates[inventory_hostname] }}"
+    call: install
+    arguments:
+      expired: "{{ __swarm_certificate.certificate }}"
+      extended: "{{ __swarm_signed.certificates[inventory_hostname] }}"
   when: inventory_hostname in __swarm_expired.nodes

@@ -9,14 +9,18 @@
   no_log: true  # the answer holds the tokens; docker_swarm hides them itself where it takes one
 
 - name: Join | Mark the node for a network test
-  monsterstack.swarm._text_files:
-    files: "{{ {__swarm_unchecked_file: ''} }}"
+  monsterstack.swarm._files:
+    call: write
+    arguments:
+      files: "{{ {__swarm_unchecked_file: ''} }}"
   when: inventory_hostname in __swarm_joining and swarm_host_info | length > 0
 
 # A recovery, or a run with this role's tag alone, has not told the hosts of each other.
 - name: Join | Let the nodes reach each other's ports
-  monsterstack.swarm._closed_ports:
-    sources: "{{ swarm_node_addresses.values() | list }}"
+  monsterstack.swarm._ports:
+    call: admit_nodes
+    arguments:
+      sources: "{{ swarm_node_addresses.values() | list }}"
   when: swarm_node_addresses | length > 0
 
 # Docker itself would try for a minute, and then report a timeout without the port.
@@ -34,9 +38,10 @@
 
 # Swarm starts the edge's proxy at once. admit.yml opens the ports again.
 - name: Join | Refuse clients until the proxy can serve them
-  monsterstack.swarm._client_ports:
-    state: closed
-    nodes: "{{ swarm_edge_only_from }}"
+  monsterstack.swarm._ports:
+    call: refuse_clients
+    arguments:
+      nodes: "{{ swarm_edge_only_from }}"
   when: inventory_hostname in __swarm_joining and swarm_edge_only_from | length > 0
 
 - name: Join | Join the managers

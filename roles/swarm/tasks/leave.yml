@@ -2,15 +2,18 @@
 # Called by name, on a manager that stays: the nodes that the plan removes leave the swarm, as far as they answer.
 - name: Leave | Drain the node
   monsterstack.swarm._node_drain:
-    node: "{{ __swarm_leaving[0].id }}"
-    state: drained
-    demoted: true
-    force: "{{ swarm_force }}"
+    call: drain_node
+    arguments:
+      node: "{{ __swarm_leaving[0].id }}"
+      demoted: true
+      force: "{{ swarm_force }}"
   when: __swarm_leaving | length > 0
 
 - name: Leave | Demote the manager
   monsterstack.swarm._swarm_members:
-    demote: "{{ swarm_plan.remove | map(attribute='id') }}"
+    call: change
+    arguments:
+      demote: "{{ swarm_plan.remove | map(attribute='id') }}"
 
 # What it thinks of itself, where it is there to be asked.
 - name: Leave | Leave the swarm

@@ -31,8 +31,10 @@
 # Last, since they lend their labels to their successors.
 - name: Remove the stale nodes of reinstalled machines
   monsterstack.swarm._swarm_members:
-    remove: "{{ swarm_plan.replace | map(attribute='id') }}"
-    timeout: "{{ swarm_join_timeout }}"
+    call: change
+    arguments:
+      remove: "{{ swarm_plan.replace | map(attribute='id') }}"
+      timeout: "{{ swarm_join_timeout }}"
   delegate_to: "{{ swarm_plan.primary }}"
   run_once: true
   when: swarm_plan.replace | length > 0

@@ -1,10 +1,12 @@
 ---
 - name: Nodes | Set labels and availability
-  monsterstack.swarm._swarm_nodes:
-    nodes: "{{ swarm_nodes }}"
-    purge_labels: "{{ swarm_purge_labels }}"
-    protected: "{{ __swarm_protected }}"
-    timeout: "{{ swarm_join_timeout }}"
+  monsterstack.swarm._swarm:
+    call: update_nodes
+    arguments:
+      nodes: "{{ swarm_nodes }}"
+      purge_labels: "{{ swarm_purge_labels }}"
+      protected: "{{ __swarm_protected }}"
+      timeout: "{{ swarm_join_timeout }}"
   delegate_to: "{{ swarm_plan.primary }}"
   run_once: true
   when:

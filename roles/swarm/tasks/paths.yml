@@ -10,11 +10,13 @@
         __swarm_patience: 30  # it ends as soon as all have heard each other; new nodes are busy
 
     - name: Paths | Report blocked paths
-      monsterstack.swarm._doctor:
-        managers: "{{ swarm_node_addresses | select('in', swarm_managers) }}"
-        workers: "{{ swarm_node_addresses | reject('in', swarm_managers) }}"
-        data_port: "{{ __swarm_peer_port }}"
-        paths: {encrypted: "{{ swarm_needs_esp }}", fail: "{{ not swarm_force }}"}
+      monsterstack.swarm._controller:
+        call: doctor.diagnose
+        arguments:
+          managers: "{{ swarm_node_addresses | select('in', swarm_managers) }}"
+          workers: "{{ swarm_node_addresses | reject('in', swarm_managers) }}"
+          data_port: "{{ __swarm_peer_port }}"
+          paths: {encrypted: "{{ swarm_needs_esp }}", fail: "{{ not swarm_force }}"}
       run_once: true
 
 - name: Paths | Mark the network test as done

@@ -25,9 +25,10 @@
     # Docker gives up if the node needs over 15 s to stop, as when many tasks are starting.
     # It then no longer takes the node for a manager.
     - name: Recover | Force the cluster again, after an engine restart
-      monsterstack.swarm._engine_unit:
-        state: restarted
-        outside_swarm: "{{ ['timeout', '150'] + __swarm_force }}"
+      monsterstack.swarm._engine:
+        call: restart
+        arguments:
+          outside_swarm: "{{ ['timeout', '150'] + __swarm_force }}"
       register: __swarm_recovered
       when: __swarm_recovered.rc | default(0) != 0
   rescue:
@@ -47,8 +48,8 @@
 # Seen: after --force-new-cluster in a running engine its gossip (7946) is closed, or is open and lacks
 # this node's own end of the routing mesh: the others drop its packets until the engine starts again.
 - name: Recover | Restart the engine
-  monsterstack.swarm._engine_unit:
-    state: restarted
+  monsterstack.swarm._engine:
+    call: restart
   when: not ansible_check_mode
 
 - name: Recover | Wait until the manager is the leader again

@@ -2,8 +2,10 @@
 # Called for one manager at a time, after unlock.yml gave it its key.
 - name: Reopen | Restart the engine until it opens the gossip port
   monsterstack.swarm._swarm_unlock:
-    keys: "{{ __swarm_unlock_keys }}"
-    restarts: 8
+    call: unlock
+    arguments:
+      keys: "{{ __swarm_unlock_keys }}"
+      restarts: 8
   register: __swarm_unlocked
 
 - name: Reopen | Report the failure

@@ -5,21 +5,25 @@
   block:
     - name: Role | Drain {{ __swarm_host }}
       monsterstack.swarm._node_drain:
-        node: "{{ swarm_plan.node_ids[__swarm_host] }}"
-        state: drained
-        demoted: true
-        force: "{{ swarm_force }}"
+        call: drain_node
+        arguments:
+          node: "{{ swarm_plan.node_ids[__swarm_host] }}"
+          demoted: true
+          force: "{{ swarm_force }}"
       delegate_to: "{{ swarm_plan.primary }}"
 
     - name: Role | Promote or demote {{ __swarm_host }}
       monsterstack.swarm._swarm_members:
-        promote: "{{ [swarm_plan.node_ids[__swarm_host]] | select('in', swarm_plan.promote | map('extract', swarm_plan.node_ids) | list) | list }}"
-        demote: "{{ [swarm_plan.node_ids[__swarm_host]] | select('in', swarm_plan.demote | map('extract', swarm_plan.node_ids) | list) | list }}"
-        timeout: "{{ swarm_join_timeout }}"
+        call: change
+        arguments:
+          promote: "{{ [swarm_plan.node_ids[__swarm_host]] | select('in', swarm_plan.promote | map('extract', swarm_plan.node_ids) | list) | list }}"
+          demote: "{{ [swarm_plan.node_ids[__swarm_host]] | select('in', swarm_plan.demote | map('extract', swarm_plan.node_ids) | list) | list }}"
+          timeout: "{{ swarm_join_timeout }}"
       delegate_to: "{{ swarm_plan.primary }}"
   always:
     - name: Role | Reactivate {{ __swarm_host }}
       monsterstack.swarm._node_drain:
-        node: "{{ swarm_plan.node_ids[__swarm_host] }}"
-        state: restored
+        call: reactivate_node
+        arguments:
+          node: "{{ swarm_plan.node_ids[__swarm_host] }}"
       delegate_to: "{{ swarm_plan.primary }}"

@@ -11,7 +11,9 @@
 
 - name: Unlock | Unlock the manager
   monsterstack.swarm._swarm_unlock:
-    keys: "{{ __swarm_unlock_keys }}"
+    call: unlock
+    arguments:
+      keys: "{{ __swarm_unlock_keys }}"
   register: __swarm_unlocked
 
 # Seen after a quarter to a half of all unlocks: the engine becomes active, lists its nodes, and never

@@ -18,12 +18,14 @@
 # The program follows its unit, because under an older unit its 1 would mean unhealthy.
 # With the mark `begun`, a run without the address removes everything after an interruption.
 - name: Join | Install and start the health check and the rules for responses in flight
-  monsterstack.swarm._text_files:
-    files: "{{ dict(__virtual_address_paths | zip(__virtual_address_paths | map('extract', __virtual_address_texts)))
-      | combine({__virtual_address_done: 'begun'}) }}"
-    commands:
-      - [systemctl, enable, edge-health.service]  # this reloads systemd too
-      - [systemctl, restart, edge-health.service]  # an interrupted run may have left the old one running
+  monsterstack.swarm._files:
+    call: write
+    arguments:
+      files: "{{ dict(__virtual_address_paths | zip(__virtual_address_paths | map('extract', __virtual_address_texts)))
+        | combine({__virtual_address_done: 'begun'}) }}"
+      commands:
+        - [systemctl, enable, edge-health.service]  # this reloads systemd too
+        - [systemctl, restart, edge-health.service]  # an interrupted run may have left the old one running
   vars:
     __virtual_address_paths: ["{{ __virtual_address_rules }}", "{{ __virtual_address_unit }}", "{{ __virtual_address_program }}"]
     ansible_no_target_syslog: true  # the journal would get the whole program
@@ -38,9 +40,11 @@
 
 # keepalived itself says whether it could read the file; a running one keeps its address over a reload.
 - name: Join | Configure keepalived
-  monsterstack.swarm._text_files:
-    files: "{{ {__virtual_address_config: __virtual_address_texts[__virtual_address_config]} }}"
-    validate: [keepalived, --config-test, --use-file, "%s"]
+  monsterstack.swarm._files:
+    call: write
+    arguments:
+      files: "{{ {__virtual_address_config: __virtual_address_texts[__virtual_address_config]} }}"
+      validate: [keepalived, --config-test, --use-file, "%s"]
   when: not ansible_check_mode
 
 - name: Join | Start or reload keepalived
@@ -51,6 +55,8 @@
   when: not ansible_check_mode
 
 - name: Join | Mark the setup as complete
-  monsterstack.swarm._text_files:
-    files: "{{ {__virtual_address_done: __virtual_address_done_text} }}"
+  monsterstack.swarm._files:
+    call: write
+    arguments:
+      files: "{{ {__virtual_address_done: __virtual_address_done_text} }}"
   when: not ansible_check_mode

@@ -22,11 +22,13 @@
   when: not ansible_check_mode
 
 - name: Install | Install the backup program
-  monsterstack.swarm._text_files:
-    folders: "{{ {__volume_backup_folder ~ '/stacks': '0700'} }}"
-    files: "{{ dict(__volume_backup_installed | zip(query('ansible.builtin.file', *__volume_backup_package, rstrip=false)))
-      | combine({__volume_backup_program: __volume_backup_launcher}) }}"
-    modes: "{{ {__volume_backup_program: '0755'} }}"
+  monsterstack.swarm._files:
+    call: write
+    arguments:
+      folders: "{{ {__volume_backup_folder ~ '/stacks': '0700'} }}"
+      files: "{{ dict(__volume_backup_installed | zip(query('ansible.builtin.file', *__volume_backup_package, rstrip=false)))
+        | combine({__volume_backup_program: __volume_backup_launcher}) }}"
+      modes: "{{ {__volume_backup_program: '0755'} }}"
   diff: false
   vars:
     ansible_no_target_syslog: true  # the journal would get the whole program
@@ -39,25 +41,31 @@
 # A configuration that cannot open the repository never replaces one that can.
 - name: Install | Install the configuration and open the repository
   monsterstack.swarm._volume_backup:
-    command: install
-    config: "{{ __volume_backup_plan.config }}"
-    create: true
+    call: install
+    arguments:
+      config: "{{ __volume_backup_plan.config }}"
+      create: true
   when: inventory_hostname == __volume_backup_creator
 
 - name: Install | Test the configuration on the other nodes
   monsterstack.swarm._volume_backup:
-    command: install
-    config: "{{ __volume_backup_plan.config }}"
+    call: install
+    arguments:
+      config: "{{ __volume_backup_plan.config }}"
   when: inventory_hostname != __volume_backup_creator
 
 - name: Install | Write the systemd services
-  monsterstack.swarm._text_files:
-    files: "{{ dict(['/etc/systemd/system/'] | product(__volume_backup_units) | map('join')
-      | zip(query('ansible.builtin.template', *(__volume_backup_units | product(['.j2']) | map('join'))))) }}"
+  monsterstack.swarm._files:
+    call: write
+    arguments:
+      files: "{{ dict(['/etc/systemd/system/'] | product(__volume_backup_units) | map('join')
+        | zip(query('ansible.builtin.template', *(__volume_backup_units | product(['.j2']) | map('join'))))) }}"
 
 - name: Install | Write the timers
-  monsterstack.swarm._text_files:
-    files: "{{ {'/etc/systemd/system/swarm-backup@' ~ item.key ~ '.timer': lookup('ansible.builtin.template', 'swarm-backup.timer.j2')} }}"
+  monsterstack.swarm._files:
+    call: write
+    arguments:
+      files: "{{ {'/etc/systemd/system/swarm-backup@' ~ item.key ~ '.timer': lookup('ansible.builtin.template', 'swarm-backup.timer.j2')} }}"
   loop: "{{ __volume_backup_plan.timers | dict2items }}"
 
 - name: Install | Announce the drill on a node that has had none
@@ -71,10 +79,13 @@
 
 - name: Install | Start the timers that have a schedule
   monsterstack.swarm._volume_backup:
-    command: schedule
-    jobs: "{{ __volume_backup_plan.jobs }}"
+    call: schedule
+    arguments:
+      jobs: "{{ __volume_backup_plan.jobs }}"
 
 - name: Install | Mark the setup as complete
-  monsterstack.swarm._private_file:
-    path: "{{ __volume_backup_done }}"
-    text: "{{ __volume_backup_plan.digest }}"
+  monsterstack.swarm._files:
+    call: write_private
+    arguments:
+      path: "{{ __volume_backup_done }}"
+      text: "{{ __volume_backup_plan.digest }}"

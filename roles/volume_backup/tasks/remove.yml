@@ -1,7 +1,7 @@
 ---
 - name: Remove | Stop the timers and running jobs
   monsterstack.swarm._volume_backup:
-    command: stop
+    call: stop
 
 - name: Remove | Remove the files; restic and the repository stay
   ansible.builtin.file:

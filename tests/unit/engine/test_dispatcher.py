@@ -62,6 +62,8 @@ def test_a_value_is_converted_to_its_type(kind, value, expected):
     [
         (int, "many"),
         (bool, "maybe"),
+        (str, ["a"]),
+        (Path, ""),
         (Mode, "slow"),
         (Literal["a"], "b"),
         (list[str], None),
@@ -82,6 +84,10 @@ def test_an_annotation_that_is_text_is_evaluated_without_the_union_operator():
     kind = Old("Kind", (), {})
     found = evaluated({"x": "list[Kind | None]"}, {"Kind": kind})
     assert found["x"].__args__[0].__args__ == (kind, type(None))
+
+
+def test_a_whole_number_stays_whole_in_a_stored_record():
+    assert json.dumps(decode(list[float], [1, 1.5])) == "[1, 1.5]"
 
 
 def test_a_result_becomes_json_data():

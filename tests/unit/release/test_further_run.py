@@ -36,9 +36,9 @@ class ActionModule(ActionBase):
             "environment": dict(os.environ),
         }
         Path(f"seen-{depth}").write_text(json.dumps(seen))
-        is_good = depth == task_vars["deepest"] or further_run.run(
-            "inner", self._display.display, depth=depth + 1
-        )
+        is_good = depth == task_vars["deepest"] or further_run.FurtherRun(
+            "inner", None, {"depth": depth + 1}
+        ).succeeds(self._display.display)
         return {"failed": not is_good}
 """
 

@@ -1,8 +1,9 @@
 ---
 - name: Install the package updates
   monsterstack.swarm._patches:
-    state: installed
-    lock_timeout: "{{ docker_engine_lock_timeout | default(omit) }}"
+    call: install
+    arguments:
+      lock_timeout: "{{ docker_engine_lock_timeout | default(omit) }}"
   register: __node_turn_patched
 
 - name: Reboot if the updates need it

@@ -1,4 +1,4 @@
 ---
 - name: Restart the engine
-  monsterstack.swarm._engine_unit:
-    state: restarted
+  monsterstack.swarm._engine:
+    call: restart

@@ -23,11 +23,13 @@
         stack_lint_report: "{{ __run.lint_report }}"
   always:
     - name: Write the stack file that would be deployed
-      monsterstack.swarm._stack_render:
-        path: "{{ render }}"
-        folder: "{{ __inputs.folder }}"
-        text: "{{ stack_plan.text }}"
-        inputs: "{{ __inputs }}"
-        supplied: "{{ __plain_stack.supplied | default({}) }}"
-        show_secrets: "{{ render_secrets | default(false) }}"
+      monsterstack.swarm._controller:
+        call: stack_render.write
+        arguments:
+          path: "{{ render }}"
+          folder: "{{ __inputs.folder }}"
+          text: "{{ stack_plan.text }}"
+          inputs: "{{ __inputs }}"
+          supplied: "{{ __plain_stack.supplied | default({}) }}"
+          show_secrets: "{{ render_secrets | default(false) }}"
       when: render is defined and (stack_plan | default({})).text is defined

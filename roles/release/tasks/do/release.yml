@@ -72,19 +72,23 @@
       tags: [always]
 
     - name: Keep the data outside volumes, as chosen in the terminal
-      monsterstack.swarm._container_keep:
-        stack: "{{ __stack }}"
-        services: "{{ stack_plan.to_keep }}"
+      monsterstack.swarm._controller:
+        call: container_data.keep
+        arguments:
+          stack: "{{ __stack }}"
+          services: "{{ stack_plan.to_keep }}"
       when: stack_plan.to_keep is defined
       tags: [stack]
 
     # A failed release has no summary, and its fix is often tried under the same tag.
     - name: Warn of sources that the failed release lacks
-      monsterstack.swarm._release_summary:
-        inputs: "{{ __inputs }}"
-        nodes: "{{ __present }}"
-        images: "{{ stack_plan.request.config.images }}"
-        sources: "{{ images_sources_dir }}"
+      monsterstack.swarm._controller:
+        call: release_summary.print_summary
+        arguments:
+          inputs: "{{ __inputs }}"
+          nodes: "{{ __present }}"
+          images: "{{ stack_plan.request.config.images }}"
+          sources: "{{ images_sources_dir }}"
       when:
         - stack_record.outcome.failure | default([]) | length > 0
         - __release_builds
