@@ -12,6 +12,7 @@ CREATE, DEPLOY, WAIT = "staging.create_objects", "Deployment._attempt", "_Runner
 RECORD, REMOVE, PRUNE = "records.record", "specs.remove_service", "cleanup.prune"
 UNLOCK = "lock.give_back"
 VALIDATE, CREDENTIALS, WORK = "validation.check", "credentials_plan.make", "work_plan.make"
+CLUSTER_PLAN = "cluster_plan.decide"
 
 START = 'if __name__ == "__main__":'
 LIBRARY = "ansible_collections.monsterstack.swarm.plugins.module_utils"
@@ -58,6 +59,15 @@ from ..plugin_utils.preflight import validation
 validation.check = lambda context, request: validation.Outcome(
     **answer(dict(stage=request.stage), host=context.values["inventory_hostname"])
 )""",
+    ),
+    CLUSTER_PLAN: (
+        PREFLIGHT,
+        """
+from ..plugin_utils.calls import cluster_plan
+
+cluster_plan.decide = lambda _controller, values, managers, workers, wishes, _folder="": answer(
+    dict(managers=managers, workers=workers, **vars(wishes)), host=values["inventory_hostname"]
+) | dict(changed=False)""",
     ),
     CREDENTIALS: (
         PREFLIGHT,
