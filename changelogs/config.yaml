@@ -16,11 +16,11 @@ prelude_section_title: Release summary
 sanitize_changelog: true
 sections:
   - [major_changes, Major changes]
-  - [minor_changes, Minor changes]
   - [breaking_changes, Breaking changes]
   - [deprecated_features, Deprecated features]
   - [removed_features, Removed features]
   - [security_fixes, Security fixes]
+  - [minor_changes, Minor changes]
   - [bugfixes, Bug fixes]
   - [known_issues, Known issues]
 trivial_section_name: trivial

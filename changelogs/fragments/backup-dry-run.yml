@@ -1,3 +1,0 @@
----
-bugfixes:
-  - A dry run of ``backup.yml`` reported no change.
