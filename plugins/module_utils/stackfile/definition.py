@@ -128,7 +128,8 @@ SCHEMA = Key(
         "dialect": Key(
             "text",
             "`compose` reads the stack file [as Docker Compose does](compose-dialect.md); "
-            "`swarm`, the default, as `docker stack deploy` does",
+            "`swarm` as `docker stack deploy` does. The default is `compose` if `files` lists "
+            "`compose.server.yml`, else `swarm`",
             like=f"{COMPOSE} or {SWARM}",
             fits=lambda name: name in (COMPOSE, SWARM),
         ),
