@@ -9,7 +9,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.compari
     MountPoints,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.snapshot import Snapshot
-from ansible_collections.monsterstack.swarm.plugins.modules._mount_points import remove
+from ansible_collections.monsterstack.swarm.plugins.modules._stack import remove_empty_file
 from tests.unit.dialect.test_translation import read, web
 from tests.unit.rollout.test_verdict import NODES, NOW, service, task
 
@@ -74,7 +74,7 @@ def test_a_node_removes_only_an_empty_file_and_its_empty_folders(tmp_path, path,
     def paths():
         return {one.relative_to(tmp_path).as_posix() for one in tmp_path.rglob("*")}
 
-    before = paths()
-    assert (remove(str(tmp_path), path, dry=True), paths()) == (bool(gone), before)
-    assert (remove(str(tmp_path), path, dry=False), paths()) == (bool(gone), before - gone)
-    assert not remove(str(tmp_path), path, dry=False)
+    folder, before = str(tmp_path), paths()
+    assert (remove_empty_file(folder, path, dry=True), paths()) == (bool(gone), before)
+    assert (remove_empty_file(folder, path, dry=False), paths()) == (bool(gone), before - gone)
+    assert not remove_empty_file(folder, path, dry=False)

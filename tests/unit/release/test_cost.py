@@ -12,7 +12,6 @@ import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.action._release_begin import is_short
 from ansible_collections.monsterstack.swarm.plugins.action._release_finish import newly_retired
-from ansible_collections.monsterstack.swarm.plugins.action._release_summary import registry_hosts
 from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import (
     cluster as comparison,
 )
@@ -54,6 +53,9 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile.compo
 )
 from ansible_collections.monsterstack.swarm.plugins.modules import _release_begin
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.applications import unbuilt_files
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.calls.release_summary import (
+    registry_hosts,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import recordings
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.planner import Planner
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release.remote_manager import (
@@ -70,15 +72,15 @@ DOCKER = shutil.which("docker")
 KILOBYTES = {
     "_host_info": 247,  # 75 are the scan of containers, and 4 spare a call by choosing the images
     "_stack_lock": 50,
-    "_image_info": 41,
+    "_image_info": 59,
     # These two and stack_verdict read the routes' pages, which only a manager reaches.
     "_release_plan": 208,
     "_release_begin": 388,  # it also locks and builds
     "_release_act": 116,
     "stack_verdict": 349,  # 70 read pages and variables, whose text must not leave the manager
     "_release_finish": 265,  # it migrates and adds records; 60 spare the clean-up its own call
-    "_registry_expire": 74,
-    "_stack_absent": 112,
+    "_registry_expire": 140,  # it also starts the clean-up after a release
+    "_stack_absent": 129,
 }
 
 

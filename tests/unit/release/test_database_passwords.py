@@ -16,7 +16,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.release import 
 )
 from tests.unit.function_stand_ins import DEPLOY
 from tests.unit.release import test_role
-from tests.unit.stand_ins import OURS, Stage, role
+from tests.unit.stand_ins import OURS, Stage
 
 SECRET = "new-9f3a7c"
 
@@ -84,8 +84,8 @@ NODE = """
 import json, os
 from ansible.module_utils.basic import AnsibleModule
 
-module = AnsibleModule(dict(request=dict(), program=dict()), supports_check_mode=True)
-request = json.loads(module.params["request"])
+module = AnsibleModule(dict(call=dict(), arguments=dict(type="dict")), supports_check_mode=True)
+request = json.loads(module.params["arguments"]["request"])
 with open(os.environ["STAND_INS"] + "/calls", "a") as file:
     print(json.dumps(dict(module="node " + request["step"], args=request, row="")), file=file)
 is_set = request["step"] == "changed" and request["may_change"] and VERDICT == "rejected"
@@ -103,12 +103,9 @@ def released(tmp_path, monkeypatch, verdict, document=None, answers=None, consen
         return stage
 
     monkeypatch.setattr(test_role, "Stage", staged)
-    defaults = {"module_defaults": {f"{OURS}._database_password": {"may_change": consents}}}
-    monkeypatch.setattr(
-        test_role, "role", lambda name, **given: [role(name, **given)[0] | defaults]
-    )
     plan = {"compose": document or NEW}
-    done = test_role.released(tmp_path, answers, plan=plan, stack_nodes={"one": "m1"})
+    variables = {"stack_nodes": {"one": "m1"}, "__stack_may_change_passwords": consents}
+    done = test_role.released(tmp_path, answers, plan=plan, **variables)
     assert SECRET not in done.output
     return done, [name.removeprefix("node ") for name in done.order(*STEPS)]
 

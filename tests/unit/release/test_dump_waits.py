@@ -5,6 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import node_program
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.signatures import invoke
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import dump_waits
 from ansible_collections.monsterstack.swarm.plugins.modules import _dump_hold
 from roles.volume_backup.files.swarm_backup import cli
@@ -83,14 +84,8 @@ def test_a_dump_that_never_ends_keeps_the_job_from_running(node):
 
 @pytest.mark.parametrize("services", [["shop_db"], []])
 def test_a_node_with_an_earlier_backup_program_fails_no_release(monkeypatch, services):
-    results, events = [], []
-    module = SimpleNamespace(
-        params={"stack": "shop", "services": services},
-        exit_json=lambda **result: results.append(result),
-        fail_json=lambda **result: pytest.fail(result["msg"]),
-    )
-    monkeypatch.setattr(_dump_hold, "AnsibleModule", lambda **_options: module)
+    events = []
     monkeypatch.setattr(_dump_hold.progress, "event", events.append)
     monkeypatch.setattr(node_program.commands, "run", lambda _words: (2, "", cli.__doc__))
-    _dump_hold.main()
-    assert (results, len(events)) == ([{"changed": False}], len(services))
+    result = invoke(_dump_hold.hold, {}, {"stack": "shop", "services": services})
+    assert (result, len(events)) == ({"changed": False}, len(services))

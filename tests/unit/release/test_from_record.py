@@ -6,7 +6,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.release.from_re
     from_record,
 )
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
-from tests.unit.function_stand_ins import COMPARE, CREDENTIALS, READ, RECORD
+from tests.unit.function_stand_ins import CLUSTER_PLAN, COMPARE, CREDENTIALS, READ, RECORD
 from tests.unit.release.test_role import GOOD, INSIDE, PLAN
 from tests.unit.stand_ins import OURS, Stage
 
@@ -33,12 +33,12 @@ def play(tmp_path, playbook, files):
         **INSIDE,
         COMPARE: [({}, plan)],
         f"{OURS}._host_info": [({}, info("m1", files={}))],
-        f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
+        CLUSTER_PLAN: [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
         CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, RUNNING)],
-        f"{OURS}._stack_state": [({}, {})],
+        f"{OURS}._service_spread:stop": [({}, {})],
         f"{OURS}.stack_verdict": [({}, {**GOOD, "services": {}})],
-        f"{OURS}._private_file": [({}, {})],
+        f"{OURS}._files:write_private": [({}, {})],
         f"{OURS}._stack_release": [({}, plan)],
         **{
             f"community.docker.docker_{name}": [({}, {})]
@@ -72,7 +72,7 @@ def test_a_stack_with_a_broken_template_can_be_stopped(tmp_path):
     done = play(tmp_path, "stop.yml", files)
     assert done.code == 0, done.output
     assert done.output.count("uses the cluster's record") == 1, done.output
-    assert [call["args"]["state"] for call in done.of("_stack_state")] == ["stopped"]
+    assert len(done.of("_service_spread:stop")) == 1
 
 
 def test_an_adopted_secret_keeps_its_name_and_a_removed_one_is_left_out():

@@ -2,11 +2,11 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.action._release_summary import (
+from ansible_collections.monsterstack.swarm.plugins.module_utils.records.history import given_sha256
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.calls.release_summary import (
     RECOUNTED,
     with_recount,
 )
-from ansible_collections.monsterstack.swarm.plugins.module_utils.records.history import given_sha256
 from tests.unit.function_stand_ins import COMPARE
 from tests.unit.release import test_recordings as recordings
 from tests.unit.stand_ins import OURS, Stage, role

@@ -149,15 +149,14 @@ def test_guard_work_accepts_a_role_name(tmp_path: Path) -> None:
         "stack_name": "{{ item }}",
     }
     task = {"ansible.builtin.include_role": GUARD, "vars": given, "loop": ["shop", "blog"]}
-    answers: Answers = {f"{OURS}.{name}": [({}, {})] for name in ("_stack_lock", "_stack_state")}
+    answers: Answers = {f"{OURS}.{name}": [({}, {})] for name in ("_stack_lock", "_service_spread")}
     done = Stage(tmp_path, answers).play(
         [{"hosts": "managers", "gather_facts": False, "tasks": [task]}]
     )
     assert done.code == 0, done.output
-    assert [f"{call['args']['stack']} {call['args']['state']}" for call in done.calls] == [
-        f"{stack} {state}"
-        for stack in ("shop", "blog")
-        for state in ("taken", "stopped", "released")
+    asked = [call["args"] for call in done.calls]
+    assert [f"{args['stack']} {args.get('call') or args['state']}" for args in asked] == [
+        f"{stack} {step}" for stack in ("shop", "blog") for step in ("taken", "stop", "released")
     ]
 
 

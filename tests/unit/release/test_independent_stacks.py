@@ -132,7 +132,7 @@ def test_a_stack_waits_for_the_edge_but_not_for_another_stacks_job(tmp_path, mon
         plan = compared.pop()[1]
         for name, steps in {"shop": [JOB], "blog": [], "edge": []}.items():
             compared.append(({"stack": name}, {**plan, "steps": steps}))
-        stage = Stage(folder, {**answers, f"{OURS}._job_absent": [({}, {})]})
+        stage = Stage(folder, {**answers, f"{OURS}._stack_obstacles:remove_job": [({}, {})]})
         actions = stage.swarm / "plugins/action"
         real = (PROJECT / "plugins/action/_http_smoke.py").read_text()
         stage._put(actions / "_http_smoke.py", real + SMOKE)

@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.cached import CachedEngine
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import relay, routes
 from ansible_collections.monsterstack.swarm.tests.unit.edge.test_isolation import EDGE
+from tests.unit.mock_engine import task_of
 from tests.unit.playing import needs_client
 from tests.unit.release.test_adoption_playbook import DIGEST, Swarm, record
 from tests.unit.release.test_role import GOOD
@@ -50,7 +51,8 @@ def test_a_first_release_with_a_volume_is_inspected_staged_and_recorded(tmp_path
         stack_host_info={"ssh": {"ports": [22]}},
         stack_running="{{ before }}",
     )
-    play["tasks"].insert(0, {f"{OURS}._stack_release": {"stack": "shop"}, "register": "before"})
+    read = task_of("_stack_release", "read", {"stack": "shop"})
+    play["tasks"].insert(0, {**read, "register": "before"})
     play["module_defaults"] = {f"group/{OURS}.engine": {"docker_host": f"unix://{tmp_path}/s"}}
     answers = {
         f"{OURS}._stack_data": [({}, {})],

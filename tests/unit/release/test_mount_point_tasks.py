@@ -11,14 +11,14 @@ POINTS = {"leaving": {"shop_dir": ["old"]}, "added": {"shop_dir": ["new"]}, "tas
 @pytest.mark.extended
 def test_a_failed_release_removes_its_files_and_gives_the_deleted_ones_back(tmp_path):
     answers = {
-        f"{OURS}._mount_points": [({}, {"changed": True})],
+        f"{OURS}._stack:remove_mount_points": [({}, {"changed": True})],
         f"{OURS}._container_save": [({}, {})],
-        f"{OURS}._stack_workers": [({"tasks": ["t1"]}, {})],
+        f"{OURS}._stack:start_workers": [({"tasks": ["t1"]}, {})],
         f"{OURS}.stack_verdict": [({}, BAD), ({}, GOOD)],
     }
     done = released(tmp_path, answers, plan={"mount_points": POINTS}, stack_nodes={"one": "m1"})
     assert done.code == 2, done.output
-    removed = [call["args"]["volumes"] for call in done.of("_mount_points")]
+    removed = [call["args"]["volumes"] for call in done.of("_stack:remove_mount_points")]
     assert removed == [POINTS["leaving"], POINTS["added"]], done.output
-    names = ("_mount_points", "stack_verdict")
-    assert done.order(*names, "_stack_workers") == [*names, *names, "_stack_workers"]
+    names = ("_stack:remove_mount_points", "stack_verdict")
+    assert done.order(*names, "_stack:start_workers") == [*names, *names, "_stack:start_workers"]

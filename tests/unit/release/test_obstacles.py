@@ -3,16 +3,28 @@
 import pytest
 
 from tests.unit.function_stand_ins import COMPARE, CREATE, DEPLOY, PRUNE, RECORD, REMOVE
-from tests.unit.release.test_role import BAD, GOOD, LAST, PLAN, SERVICE, SMOKE, released, written
+from tests.unit.release.test_role import (
+    BAD,
+    GOOD,
+    LAST,
+    PLAN,
+    REMOVE_JOB,
+    SERVICE,
+    SMOKE,
+    released,
+    written,
+)
 from tests.unit.stand_ins import OURS
 
+CLEAR = "_stack_obstacles:clear"
 WORK = {"services": ["web"], "ports": {}, "networks": [], "harmless": False}
 
 
 def test_a_service_is_not_recreated_without_the_recreate_option(tmp_path):
-    done = released(tmp_path, plan={"obstacles": WORK, "rejections": ["web must be recreated"]})
+    plan = {"obstacles": WORK, "rejections": ["web must be recreated"]}
+    done = released(tmp_path, {f"{OURS}.{CLEAR}": [({}, {})]}, plan=plan)
     assert done.code == 2, done.output
-    assert done.order("_stack_obstacles", CREATE, PRUNE, DEPLOY, "docker_stack") == []
+    assert done.order(CLEAR, CREATE, PRUNE, DEPLOY, "docker_stack") == []
 
 
 def test_a_rejected_release_is_rolled_back_and_prints_no_secret(tmp_path):
@@ -25,7 +37,7 @@ def test_a_rejected_release_is_rolled_back_and_prints_no_secret(tmp_path):
         f"{OURS}._stack_release": [
             ({"release": 1, "recreate": ["web"]}, {**LAST, "obstacles": WORK})
         ],
-        f"{OURS}._stack_obstacles": [({"obstacles": WORK}, {})],
+        f"{OURS}.{CLEAR}": [({"obstacles": WORK}, {})],
         f"{OURS}.stack_verdict": [({}, bad), ({}, GOOD)],
         "community.docker.docker_stack": [({}, error), ({}, {})],
     }
@@ -38,9 +50,7 @@ def test_a_rejected_release_is_rolled_back_and_prints_no_secret(tmp_path):
         hosts={"m1": {}, "w1": far},
     )
     assert done.code == 2, done.output
-    assert (
-        done.order("_stack_obstacles", "docker_stack") == ["_stack_obstacles", "docker_stack"] * 2
-    )
+    assert done.order(CLEAR, "docker_stack") == [CLEAR, "docker_stack"] * 2
     assert "cannot use" in done.output
     assert "s3cret" not in done.output
     assert "unreachable=0" in done.output
@@ -63,7 +73,7 @@ def test_a_retried_deploy_removes_old_jobs_and_tests_only_nodes_with_the_port(tm
     assert done.code == 0, done.output
     assert "changed: [m1]" in done.output.split("Deploy the stack]")[1].split("TASK")[0]
     assert done.of("_http_smoke")[0]["args"]["addresses"] == ["192.0.2.2"]
-    assert done.order("_job_absent", REMOVE, "docker_swarm_service")[0] == "_job_absent"
+    assert done.order(REMOVE_JOB, REMOVE, "docker_swarm_service")[0] == REMOVE_JOB
 
 
 def test_a_node_that_ssh_does_not_reach_fails_the_inspection(tmp_path):
@@ -88,7 +98,7 @@ def test_all_follow_ups_run_in_order_and_the_release_is_recorded_once(tmp_path):
     moved = {"services": {"web": {"nodes": ["a", "b"]}}, "problems": []}
     answers = {
         f"{OURS}.stack_verdict": [({}, {**GOOD, "services": {"web": narrowed}})],
-        f"{OURS}._stack_spread": [({}, moved)],
+        f"{OURS}._service_spread:restore_spread": [({}, moved)],
     }
     plan = {
         "spread": {"web": {"nodes": 2, "zones": 1, "zone_of": {"a": "", "b": ""}}},
@@ -98,6 +108,6 @@ def test_all_follow_ups_run_in_order_and_the_release_is_recorded_once(tmp_path):
     }
     done = released(tmp_path, answers, plan=plan)
     assert done.code == 0, done.output
-    order = ["_stack_spread", "docker_stack", RECORD, "_job_absent", PRUNE]
+    order = ["_service_spread:restore_spread", "docker_stack", RECORD, REMOVE_JOB, PRUNE]
     assert done.order(COMPARE, *order) == [COMPARE, "docker_stack", *order]
     assert [release["number"] for release in written(tmp_path)] == [2]

@@ -14,6 +14,7 @@ import yaml
 
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
 from tests.unit.function_stand_ins import (
+    CLUSTER_PLAN,
     COMPARE,
     CREDENTIALS,
     DEPLOY,
@@ -98,7 +99,7 @@ def release(
         LOOK_UP: [({}, {"images": [image]})],
         IS_LOGGED_IN: [({}, {"is_stored": True})],
         f"{OURS}._host_info": [({}, facts)],
-        f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
+        CLUSTER_PLAN: [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
         CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, RUNNING)],
         f"{OURS}._image_info": [({}, {"images": [image]})],
@@ -177,7 +178,7 @@ def test_a_release_matches_its_recording(tmp_path, monkeypatch, name):
     assert done.code == (2 if name == "rolled-back" else 0), done.output
     (file,) = tmp_path.glob("stage/artifacts/*/result.json")
     result = {**json.loads(file.read_text()), "started": None, "seconds": None}
-    preflight = ("_host_info", "_cluster_plan", CREDENTIALS)
+    preflight = ("_host_info", CLUSTER_PLAN, CREDENTIALS)
     calls = [
         {
             "function" if call["module"] in FUNCTIONS else "module": call["module"],

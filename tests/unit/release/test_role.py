@@ -62,6 +62,7 @@ SERVICE = dict.fromkeys(
 )
 SMOKE = {"addresses": ["192.0.2.1"], "port": 80, "checks": [{"path": "/"}]}
 WORK = (COMPARE, DEPLOY, "docker_stack", "stack_verdict", "_http_smoke", RECORD, "_stack_release")
+REMOVE_JOB = "_stack_obstacles:remove_job"
 # The functions' answers in a good release.
 INSIDE: Answers = {
     COMPARE: [({}, PLAN)],
@@ -85,11 +86,11 @@ def released(tmp_path: Path, answers: Answers | None = None, **given: Any) -> Pl
     usual: Answers = {
         **INSIDE,
         COMPARE: [({}, plan)],
-        "monsterstack.swarm._stack_release": [({"release": 1}, LAST), ({"state": "labelled"}, {})],
+        "monsterstack.swarm._stack_release": [({"release": 1}, LAST), ({"call": "relabel"}, {})],
         "monsterstack.swarm.stack_verdict": [({}, GOOD)],
         "monsterstack.swarm._http_smoke": [({}, {"results": []})],
         "monsterstack.swarm._availability_probe": [({}, {"verdict": "good", "why": "seen"})],
-        "monsterstack.swarm._job_absent": [({}, {"lines": []})],
+        f"{OURS}.{REMOVE_JOB}": [({}, {"lines": []})],
         "community.docker.docker_stack": [({}, {})],
         "community.docker.docker_swarm_service": [({"state": "absent"}, {})],
     }
@@ -194,7 +195,7 @@ STEP = {
 }
 JOB = {**STEP, "services": ["migrate"], "job": True, "seconds": 3600, "text": "{migrate}"}
 LOG = ["migrate: converged, 1/1", "    migrate | 3 tables made"]
-HANDED = (*WORK, WAIT, REMOVE, "_job_absent", "docker_swarm_service")
+HANDED = (*WORK, WAIT, REMOVE, REMOVE_JOB, "docker_swarm_service")
 
 
 @pytest.mark.parametrize("failing", ["", "migrate"])
@@ -280,18 +281,17 @@ def test_kept_data_is_copied_after_the_stop_and_before_the_job(tmp_path: Path) -
     sent = list(map(asdict, transfers([merge])))
     placed = {"merges": kept["copies"], "nodes": ["m1"], "transfers": sent}
     answers: Answers = {
-        f"{OURS}._volume_keep": [({"state": "placed"}, placed), ({}, {})],
+        f"{OURS}._volume_keep": [({"call": "place"}, placed), ({}, {})],
         f"{OURS}._volume_copy": [({}, {"installer": "", "address": "10.0.0.2"})],
         "community.docker.docker_network": [({}, {})],
     }
     done = released(tmp_path, answers, plan={"steps": [JOB]}, stack_kept=kept)
     assert done.code == 0, done.output
     keeping = [call["args"] for call in done.of("_volume_keep")]
-    states = [args["state"] for args in keeping]
-    assert states == ["placed", "halted", "exported", "merged", "cleaned"]
+    assert [args["call"] for args in keeping] == ["place", "stop", "export", "fill", "clean"]
     assert (keeping[1]["services"], keeping[3]["merges"][0]["order"]) == (["web"], merge.order)
-    copying = [call["args"]["state"] for call in done.of("_volume_copy")]
-    assert copying == ["measured", "served", "copied", "completed", "cleaned", "cleaned"]
+    copying = [call["args"]["call"] for call in done.of("_volume_copy")]
+    assert copying == ["measure", "serve", "begin", "complete", "clean", "clean"]
     deployments = [DEPLOY, "docker_stack"]
     assert done.order("_volume_keep", *deployments) == ["_volume_keep"] * 5 + deployments
 
@@ -571,7 +571,7 @@ def test_an_image_that_was_set_by_hand_is_replaced(tmp_path: Path) -> None:
     assert done.code == 0, done.output
     assert done.order(COMPARE, "_stack_release", RECORD) == [COMPARE, "_stack_release", RECORD]
     labelled = done.of("_stack_release")[0]["args"]
-    assert (labelled["state"], labelled["services"]) == ("labelled", ["web"])
+    assert (labelled["call"], labelled["services"]) == ("relabel", ["web"])
 
 
 @pytest.mark.extended
@@ -604,8 +604,8 @@ def test_recording_a_release_is_retried_during_a_leader_election(tmp_path: Path)
 SEES = """#!/usr/bin/python
 from ansible.module_utils.basic import AnsibleModule
 
-names = "compose addresses asked_from checks edge inside port request_timeout timeout".split()
-names.append("envelope_key")
+names = "addresses asked_from checks edge inside port request_timeout timeout".split()
+names += ["call", "arguments", "envelope_key"]
 module = AnsibleModule({name: {"type": "raw"} for name in names})
 module.exit_json(msg=f"in the journal: {not module.no_log}")
 """
@@ -616,7 +616,7 @@ def test_passwords_do_not_get_into_the_hosts_journal(tmp_path: Path) -> None:
     """Without no_log, Ansible writes a module's arguments to the host's journal (`Invoked
     with`)."""
     asked: dict[str, dict[str, Any]] = {
-        "_stack_release": {"compose": {"services": {}}},
+        "_stack_release": {"call": "record", "arguments": {"compose": {"services": {}}}},
         "_http_smoke": {"asked_from": "host", "addresses": [], "port": 1, "checks": [FORM]},
     }
     tasks: list[dict[str, Any]] = []

@@ -172,4 +172,5 @@ def test_a_drained_manager_is_the_only_resting_node_although_its_stacks_inherit_
         "groups": {"several_stacks": ["stack shop"]},
     }
     action = object.__new__(_node_drain.ActionModule)
-    assert action.owned({"node": "w1"}, variables)["resting"] == ["m1"]
+    options = action.owned({"call": "drain_node", "arguments": {"node": "w1"}}, variables)
+    assert options["arguments"] == {"node": "w1", "resting": ["m1"]}

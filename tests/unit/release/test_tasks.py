@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.unit.function_stand_ins import CREDENTIALS, READ, VALIDATE
+from tests.unit.function_stand_ins import CLUSTER_PLAN, CREDENTIALS, READ, VALIDATE
+from tests.unit.mock_engine import task_of
 from tests.unit.playing import PROJECT, ansible_playbook
 from tests.unit.release.test_role import INSIDE
 from tests.unit.stand_ins import OURS, Answers, Stage
@@ -37,7 +38,7 @@ def takes_the_lock(task: Task) -> bool:
 def test_new_secret_values_are_generated_under_the_stacks_lock() -> None:
     tasks = list(tasks_of("rotate_secrets.yml"))
     lock = next((number for number, task in enumerate(tasks) if takes_the_lock(task)), len(tasks))
-    using = [number for number, task in enumerate(tasks) if "_renewed_secrets" in json.dumps(task)]
+    using = [number for number, task in enumerate(tasks) if "renewed_secrets." in json.dumps(task)]
     assert using
     assert lock <= min(using), [tasks[number]["name"] for number in using]
 
@@ -60,7 +61,7 @@ def test_a_rollback_selects_its_release_under_the_stacks_lock(
     answers: Answers = {
         VALIDATE: [({}, {})],
         f"{OURS}._host_info": [({}, {**info, "addresses": [], "stacks": {}})],
-        f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
+        CLUSTER_PLAN: [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
         CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, running)],
         "community.docker.docker_login": [({}, {})],
@@ -82,7 +83,8 @@ def test_a_compose_file_is_written_privately_and_never_printed(tmp_path: Path) -
     """A compose file can contain passwords, so `--diff` shows neither its old nor its new text."""
     file = tmp_path / "stacks/shop/compose.yml"
     given = {"path": str(file), "text": "PASSWORD: new"}
-    play = {"hosts": "all", "gather_facts": False, "tasks": [{f"{OURS}._private_file": given}]}
+    task = task_of("_files", "write_private", given)
+    play = {"hosts": "all", "gather_facts": False, "tasks": [task]}
     (tmp_path / "play.yml").write_text(json.dumps([play]))
     words = ("-i", "localhost,", "-c", "local", "--diff", "-v", tmp_path / "play.yml")
     for dry, became in ((True, None), (False, "PASSWORD: new"), (False, "PASSWORD: new")):

@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import lock
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.signatures import CallError
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
 from ansible_collections.monsterstack.swarm.plugins.modules import _stack_absent
 from tests.unit import mock_engine as fixtures
@@ -53,15 +54,13 @@ SWARMS: dict[str, tuple[list[str], bool, str]] = {
 def test_removing_the_swarm_is_rejected_while_other_stacks_run(
     stacks: list[str], ends: bool, piece: str
 ) -> None:
-    params = {"stack": "mine", "alone": ends, "timeout": 1}
-    module: Any = SimpleNamespace(check_mode=True, params=params)
     engine: Any = Listed(stacks)
     if piece:
         with pytest.raises(_stack_absent.AbsentError, match=re.escape(piece)):
-            _stack_absent.remove_stack(module, engine)
+            _stack_absent.remove_stack(engine, True, stack="mine", alone=ends)
     else:
         mine = ["service mine_web"] if "mine" in stacks else []
-        assert _stack_absent.remove_stack(module, engine)["removed"] == mine
+        assert _stack_absent.remove_stack(engine, True, stack="mine", alone=ends).removed == mine
 
 
 def test_a_network_used_by_another_stack_stops_the_teardown_before_it_starts() -> None:
@@ -77,11 +76,9 @@ def test_a_network_used_by_another_stack_stops_the_teardown_before_it_starts() -
         def delete(self, path: str) -> None:
             pytest.fail(path)
 
-    params = {"stack": "mine", "alone": False, "timeout": 1}
-    module: Any = SimpleNamespace(check_mode=False, params=params)
     engine: Any = Shared(["mine", "shop"])
     with pytest.raises(_stack_absent.AbsentError, match="shop_web uses the network mine_shared"):
-        _stack_absent.remove_stack(module, engine)
+        _stack_absent.remove_stack(engine, False, stack="mine", alone=False)
 
 
 @pytest.mark.parametrize("ends", [False, True])
@@ -94,9 +91,9 @@ def test_teardown_checks_for_other_stacks_only_when_it_removes_the_swarm(
     stage = Stage(tmp_path, {module: [({}, {})] for module in modules})
     done = stage.play([{**play, "hosts": "m1"}], "-e", f"swarm={ends}", stack="map")
     assert done.code == 0, done.output
-    assert [call["args"] for call in done.of("_stack_absent")] == [
-        {"stack": "map", "alone": ends, "keep": True, "keep_secrets": False, "built": []}
-    ]
+    arguments = {"stack": "map", "alone": ends, "keep": True, "keep_secrets": False, "built": []}
+    asked = [call["args"] for call in done.of("_stack_absent")]
+    assert asked == [{"call": "remove_stack", **arguments}]
 
 
 @pytest.mark.parametrize("removed", [False, True], ids=["nobody removed it", "a manager did"])
@@ -166,12 +163,12 @@ def test_the_redeploy_command_names_the_stack_the_inventory_and_the_tag(tmp_path
     assert command in done.output, done.output
 
 
-def test_the_module_keeps_volumes_until_the_stack_is_removed() -> None:
-    params = {"stack": "mine", "gone": False, "keep": False, "timeout": 1}
-    module: Any = SimpleNamespace(check_mode=False, params=params)
+def test_the_module_keeps_volumes_until_the_stack_is_removed(tmp_path: Path) -> None:
+    module: Any = SimpleNamespace(check_mode=False)
+    folders = {"folder": tmp_path / "files", "contexts": tmp_path / "contexts"}
     disk: Any = Disk()
     with pytest.raises(_stack_absent.AbsentError, match="neither volumes nor the swarm"):
-        _stack_absent.remove_volumes(module, disk)
+        _stack_absent.clean_node(disk, module, stack="mine", gone=False, keep=False, **folders)
     assert "mine_data" in disk.volumes
 
 
@@ -195,21 +192,18 @@ class Disk:
 @pytest.mark.parametrize("keep", [True, False], ids=["kept", "removed"])
 def test_every_remaining_volume_is_reported(keep: bool, check: bool) -> None:
     """The list of remaining volumes includes those of stacks that no longer run."""
-    params = {"stack": "mine", "gone": True, "keep": keep, "timeout": 1}
-    module: Any = SimpleNamespace(check_mode=check, params=params)
     disk: Any = Disk()
-    told = _stack_absent.remove_volumes(module, disk)
+    told = _stack_absent.remove_volumes(disk, "mine", keep=keep, dry=check)
     node = platform.node()
     others = [f"registry_data on {node}", f"shop_data on {node}"]
-    assert told["left"] == ([f"mine_data on {node}"] if keep else []) + others
-    assert told["removed"] == ([] if keep else [f"volume mine_data on {node}"])
+    assert told.left == ([f"mine_data on {node}"] if keep else []) + others
+    assert told.removed == ([] if keep else [f"volume mine_data on {node}"])
 
 
 def test_a_replaced_copy_is_removed_with_its_volume_and_replaced_own_data_stays():
-    params = {"stack": "mine", "gone": True, "keep": False, "timeout": 1}
     disk, kept = Disk(), ["mine_data.before.20270109T120000Z", "shop_data.before.load"]
     disk.volumes |= dict.fromkeys(["mine_data.before.load", *kept], "")
-    _stack_absent.remove_volumes(SimpleNamespace(check_mode=False, params=params), disk)
+    _stack_absent.remove_volumes(disk, "mine", keep=False, dry=False)
     assert [name for name in disk.volumes if ".before." in name] == kept
 
 
@@ -239,9 +233,8 @@ def test_the_maintenance_page_is_removed_with_its_stack(name: str, image: str, g
     engine: Any = SimpleNamespace(
         get=lambda path, **_query: [page] if path == "/services" else [], delete=deleted.append
     )
-    params = {"stack": "mine", "alone": goes, "timeout": 1, "keep": True}
-    module: Any = SimpleNamespace(check_mode=False, params=params)
-    assert _stack_absent.remove_stack(module, engine)["changed"] is goes
+    result = _stack_absent.remove_stack(engine, False, stack="mine", alone=goes, keep=True)
+    assert result.changed is goes
     assert deleted == (["/services/p"] if goes else [])
 
 
@@ -252,7 +245,8 @@ def test_only_a_removed_stack_needs_no_call_to_unlock(mock_engine, run_tasks):
     tasks = {}
     for stack in ("rejected", "removed"):
         tasks[f"lock_{stack}"] = ("_stack_lock", {"stack": stack, "state": "taken"})
-        tasks[stack] = ("_stack_absent", {"stack": stack, "alone": stack == "rejected"})
+        arguments = {"stack": stack, "alone": stack == "rejected"}
+        tasks[stack] = ("_stack_absent", "remove_stack", arguments)
         tasks[f"unlock_{stack}"] = ("_stack_lock", {"stack": stack, "state": "released"})
     run = run_tasks(tasks)
     assert (run.rejected["failed"], run.removed["failed"]) == (True, False)
@@ -282,8 +276,9 @@ OWN, OTHER, TAGGED = (f"web@sha256:{digit * 64}" for digit in "123")
 
 
 @pytest.fixture
-def node(mock_engine, tmp_path):
+def node(mock_engine, tmp_path, monkeypatch):
     """A node with a volume, three images, and the rendered files of two stacks."""
+    monkeypatch.setattr(_stack_absent, "TIMEOUT", 0)
     images = [{"RepoDigests": [one]} for one in (OWN, OTHER)]
     images.append({"RepoDigests": [TAGGED], "RepoTags": ["web:by-hand"]})
     volumes = {"Volumes": [{"Name": "mine_data"}]}
@@ -298,25 +293,24 @@ def node(mock_engine, tmp_path):
 
 
 def clean(node, check=False, **options):
-    def fail_json(msg):
-        raise _stack_absent.AbsentError(msg)
-
-    params = {"stack": "mine", "gone": True, "keep": False, "timeout": 0, "images": [OWN]}
-    params |= {"folder": str(node.files / "mine"), "docker_host": node.socket, **options}
-    module = SimpleNamespace(check_mode=check, params=params, fail_json=fail_json)
-    return _stack_absent.clean_node(module, _stack_absent.Engine(node.socket))
+    arguments = {"stack": "mine", "gone": True, "keep": False, "images": [OWN]}
+    arguments |= {"folder": node.files / "mine", "contexts": node.files / "missing", **options}
+    module = SimpleNamespace(check_mode=check, params={"docker_host": node.socket})
+    return _stack_absent.clean_node(_stack_absent.Engine(node.socket), module, **arguments)
 
 
-@pytest.mark.parametrize("only", [{"images": []}, {"folder": None}], ids=["files", "images"])
-def test_a_dry_run_predicts_the_change_and_removes_nothing(node, only):
-    assert clean(node, check=True, keep=True, **only)["changed"]
+@pytest.mark.parametrize(
+    ("folder", "images"), [("mine", []), ("missing", [OWN])], ids=["files", "images"]
+)
+def test_a_dry_run_predicts_the_change_and_removes_nothing(node, folder, images):
+    assert clean(node, check=True, keep=True, folder=node.files / folder, images=images).changed
     assert (node.deleted(), (node.files / "mine").exists()) == ([], True)
 
 
 @pytest.mark.parametrize("gone", [True, False], ids=["a volume is in use", "the stack is there"])
 def test_files_and_images_stay_after_a_failure(node, mock_engine, gone):
     mock_engine.routes["DELETE /volumes/mine_data"] = (409, {"message": "in use"})
-    with pytest.raises(_stack_absent.AbsentError):
+    with pytest.raises(CallError, match="is in use" if gone else "No manager has removed"):
         clean(node, gone=gone)
     assert (node.files / "mine").exists()
     assert f"/images/{OWN}" not in node.deleted()
@@ -324,8 +318,8 @@ def test_files_and_images_stay_after_a_failure(node, mock_engine, gone):
 
 def test_a_symlinked_stack_folder_is_removed_without_its_target(node):
     (node.files / "link").symlink_to("shop")
-    options = {"folder": str(node.files / "link"), "keep": True, "images": []}
-    assert [clean(node, **options)["changed"] for _run in range(2)] == [True, False]
+    options = {"folder": node.files / "link", "keep": True, "images": []}
+    assert [clean(node, **options).changed for _run in range(2)] == [True, False]
     assert (node.files / "shop/configs").exists()
 
 
