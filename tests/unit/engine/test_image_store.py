@@ -6,10 +6,11 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, image_store
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.pulls import Login
 from ansible_collections.monsterstack.swarm.plugins.module_utils.hosts import settings
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import lookup, removal
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import references
-from ansible_collections.monsterstack.swarm.plugins.modules import _standby_images
+from ansible_collections.monsterstack.swarm.plugins.modules import _registry_logins
 
 DIGEST, CONFIG, OTHER = (f"sha256:{letter * 64}" for letter in "abc")
 WEB, STAGING = "reg:5/shop/web", "reg:5/shop-staging/web"
@@ -71,9 +72,10 @@ def test_no_image_goes_on_standby_while_containerds_disk_is_full(tmp_path, monke
     monkeypatch.setattr(image_store, "CONTAINERD_CONFIG", str(config))
     monkeypatch.setattr(shutil, "disk_usage", lambda at: SimpleNamespace(total=100, free=free[at]))
     info = {"DockerRootDir": "/srv/docker", "DriverStatus": [image_store.CONTAINERD_DRIVER]}
-    problems = _standby_images.pull_all(engine_with({"/info": info}), BOTH[:1], {})
+    login = Login("reg:5", "ann", "sesame")
+    problems = _registry_logins.pull_all(engine_with({"/info": info}), BOTH[:1], login)
     assert problems == ["web: less than 15% of the disk is free"]
-    assert _standby_images.engine_folders(info | {"DriverStatus": None}) == ["/srv/docker"]
+    assert _registry_logins.engine_folders(info | {"DriverStatus": None}) == ["/srv/docker"]
 
 
 @pytest.mark.parametrize(

@@ -2,16 +2,16 @@
 
 import copy
 import time
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import host, swarm_spec
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import EngineError
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.signatures import invoke
 from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan import make_plan
 from ansible_collections.monsterstack.swarm.plugins.module_utils.nodes.plan_types import Host
-from ansible_collections.monsterstack.swarm.plugins.modules import _swarm_ca, _swarm_settings
+from ansible_collections.monsterstack.swarm.plugins.modules import _swarm, _swarm_ca
 
 # GET /swarm of Docker 26.1.5 after `docker swarm init`, and after autolock was switched by the tag
 # 0.1.0 of this collection (community.docker.docker_swarm with autolock_managers alone).
@@ -145,27 +145,9 @@ class Engine:
         self.spec, self.version, self.posts = body, self.version + 1, self.posts + 1
 
 
-class LeftError(Exception):
-    """What a module's exit_json is in these tests."""
-
-
-def settings(engine: Any, check_mode: bool = False, **params: Any) -> dict[str, Any]:
-    """The answer of swarm_settings."""
-
-    def exit_json(**result: Any) -> None:
-        raise LeftError(result)
-
-    module: Any = SimpleNamespace(
-        params={"autolock": None, "repair": False, "timeout": 5, "lock_owner": None}
-        | {"heartbeat_period": 0, **params},
-        check_mode=check_mode,
-        exit_json=exit_json,
-    )
-    run = _swarm_ca.run if params.get("ca") else _swarm_settings.run
-    with pytest.raises(LeftError) as left:
-        run(module, engine)
-    answer: dict[str, Any] = left.value.args[0]
-    return answer
+def settings(engine: Any, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
+    provided = {"engine": lambda: engine, "check_mode": lambda: check_mode}
+    return invoke(_swarm.update_settings, provided, arguments)
 
 
 @pytest.mark.parametrize("rivals", [0, 2], ids=["alone", "others post meanwhile"])
@@ -199,8 +181,8 @@ def test_repair_reports_the_restored_settings_and_is_idempotent() -> None:
 
 
 def test_a_new_ca_keeps_the_other_settings() -> None:
-    engine = Engine(LOCKED)
-    settings(engine, ca=True)
+    engine: Any = Engine(LOCKED)
+    _swarm_ca.rotate(engine, check_mode=False, lock_owner=None)
     assert set(swarm_spec.differences(LOCKED, engine.spec)) == {"CAConfig.ForceRotate"}
 
 

@@ -1,4 +1,4 @@
-"""The module _text_files, run on the controller."""
+"""The call write of the module _files, run on the controller."""
 
 import json
 import re
@@ -8,16 +8,17 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 
-from ansible_collections.monsterstack.swarm.plugins.modules import _text_files
-from tests.unit.stand_ins import OURS, Stage
+from ansible_collections.monsterstack.swarm.plugins.modules import _files
+from tests.unit.mock_engine import task_of
+from tests.unit.stand_ins import Stage
 
 
 def test_files_are_written_once_and_not_in_a_dry_run(tmp_path):
     texts = {tmp_path / "new/empty": "", tmp_path / "old": "new\n"}
     (tmp_path / "old").write_bytes(b"\xff")
     (tmp_path / "old").chmod(0o600)
-    write = {f"{OURS}._text_files": {"files": {str(path): text for path, text in texts.items()}}}
-    blocked = {f"{OURS}._text_files": {"files": {str(tmp_path / "old/file"): ""}}}
+    write = task_of("_files", "write", {"files": {str(path): text for path, text in texts.items()}})
+    blocked = task_of("_files", "write", {"files": {str(tmp_path / "old/file"): ""}})
     tasks = [{**write, "check_mode": True}, write, write, blocked]
     done = Stage(tmp_path, {}).play([{"hosts": "all", "tasks": tasks}], "--diff")
     states = re.findall(r"^(\w+): \[m1\]", done.output, re.M)
@@ -34,9 +35,10 @@ def _call(tmp_path, monkeypatch, capsys):
     logged = []
     monkeypatch.setattr(AnsibleModule, "log", lambda _self, *text, **_more: logged.append(text))
 
-    def run(**args):
+    def run(check_mode=False, **arguments):
+        args = {"call": "write", "arguments": arguments, "_ansible_check_mode": check_mode}
         with patch_module_args(args), pytest.raises(SystemExit):
-            _text_files.main()
+            _files.main()
         return {**json.loads(capsys.readouterr().out), "logged": logged}
 
     return run
@@ -49,7 +51,7 @@ def modes():
 def test_modes_are_applied_and_only_changed_files_are_reported(call):
     args = {"folders": {"a/b": "0700"}, "files": {"a/z": "1\r\n", "a/y": ""}}
     args["modes"] = {"a/z": "0755"}
-    assert call(**args, commands=[["touch", "ran"]], _ansible_check_mode=True)["changed"]
+    assert call(**args, commands=[["touch", "ran"]], check_mode=True)["changed"]
     assert not modes()
     assert call(**args)["changed_files"] == ["a/z", "a/y"]
     assert not call(**args)["changed"]

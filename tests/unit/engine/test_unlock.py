@@ -50,17 +50,15 @@ def test_an_unlocked_manager_is_waited_for(
     clock = SimpleNamespace(monotonic=lambda: next(now), sleep=lambda _seconds: None)
     monkeypatch.setattr(_swarm_unlock, "time", clock)
     monkeypatch.setattr(waiting, "time", clock)
-    module: Any = SimpleNamespace(params={"keys": ["SWMKEY-1\n"], "timeout": 120})
     engine: Any = Locked(answer, states)
-    assert _swarm_unlock.unlock(module, engine) == told
+    assert _swarm_unlock.try_keys(engine, ["SWMKEY-1\n"]) == told
 
 
 def test_an_engine_error_during_unlock_is_raised_without_waiting() -> None:
-    module: Any = SimpleNamespace(params={"keys": ["SWMKEY-1"], "timeout": 120})
     engine: Any = Locked(EngineError(500, "disk full"), ["pending"])
     began = time.monotonic()
     with pytest.raises(EngineError, match="disk full"):
-        _swarm_unlock.unlock(module, engine)
+        _swarm_unlock.try_keys(engine, ["SWMKEY-1"])
     assert time.monotonic() - began < 5
 
 
@@ -76,6 +74,5 @@ def test_the_next_key_is_tried_after_an_invalid_one() -> None:
     tried: list[str] = []
     engine: Any = Choosy(None, ["active"])
     keys = ["SWMKEY-1", "SWMKEY-2", "SWMKEY-3"]
-    module: Any = SimpleNamespace(params={"keys": keys, "timeout": 5}, fail_json=pytest.fail)
-    assert _swarm_unlock.unlock(module, engine) == "active"
+    assert _swarm_unlock.try_keys(engine, keys) == "active"
     assert tried == keys[:2]

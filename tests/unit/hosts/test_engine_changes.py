@@ -156,7 +156,8 @@ def replaced(task: dict[str, Any]) -> dict[str, Any]:
         key: [replaced(one) for one in value] if key in ("block", "rescue") else value
         for key, value in task.items()
     }
-    if found.pop(f"{COLLECTION}._engine_unit", None):
+    if found.get(f"{COLLECTION}._engine") == {"call": "restart"}:
+        del found[f"{COLLECTION}._engine"]
         found["ansible.builtin.command"] = "{{ 'false' if inventory_hostname == 'm2' else 'true' }}"
     for module in ("copy", "file"):
         if found.pop(f"ansible.builtin.{module}", None):
@@ -183,10 +184,10 @@ def test_only_the_host_whose_engine_fails_to_start_is_rolled_back(tmp_path: Path
         "any_errors_fatal": True,
         "tasks": [replaced(task) for task in tasks[first:]],
     }
-    stage = Stage(tmp_path, {f"{COLLECTION}._engine_start": [({}, {"running": True})]})
+    stage = Stage(tmp_path, {f"{COLLECTION}._engine": [({"call": "wake"}, {"running": True})]})
     done = stage.play([play], hosts={"m1": given, "m2": given, "m3": given})
     text = " ".join(done.output.split())
     assert done.code == 2, text
     assert set(re.findall(r"put back on (\w+)\.", text)) == {"m2"}
-    assert [call["host"] for call in done.of("_engine_start")] == ["m2"]
+    assert [call["host"] for call in done.of("_engine")] == ["m2"]
     assert re.findall(r"(\w+): the engine does not start", text) == ["m2"]

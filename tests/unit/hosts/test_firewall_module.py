@@ -56,12 +56,13 @@ def kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setattr(commands, "run", run)
     for name in ("NEXT", "PREVIOUS", "REVERTED"):
         monkeypatch.setattr(_host_firewall, name, tmp_path / "run" / f"{name.lower()}.nft")
+    monkeypatch.setattr(_host_firewall, "KEPT", tmp_path / "kept.nft")
     return tmp_path / "kept.nft"
 
 
-def armed(kept: Path, loaded: bool = True) -> Host:
+def armed(loaded: bool = True) -> Host:
     host = Host(loaded)
-    _host_firewall.arm(host, "new rules\n", kept)
+    _host_firewall.arm(host, "new rules\n")
     return host
 
 
@@ -79,7 +80,7 @@ def test_the_timer_is_set_before_the_rules_are_loaded(
 ) -> None:
     if before:
         kept.write_text(before)
-    host = armed(kept, loaded)
+    host = armed(loaded)
     assert host.order() == ["no timer", "timer", "load"]
     (timer,) = (words for words in host.said if words[0] == "systemd-run")
     assert "--on-active=45s" in timer
@@ -90,23 +91,23 @@ def test_the_timer_is_set_before_the_rules_are_loaded(
 
 
 def test_a_new_login_keeps_the_rules(kept: Path) -> None:
-    host = armed(kept)
-    assert _host_firewall.confirm(host, "new rules\n", kept) is False
+    host = armed()
+    assert _host_firewall.confirm(host, rules="new rules\n").reverted is False
     assert host.order()[-1] == "no timer"
     assert kept.read_text() == "new rules\n"
 
 
 def test_a_login_after_the_automatic_revert_keeps_the_old_rules(kept: Path) -> None:
     kept.write_text("old rules\n")
-    host = armed(kept)
+    host = armed()
     _host_firewall.NEXT.rename(_host_firewall.REVERTED)  # what the timer does first
-    assert _host_firewall.confirm(host, "new rules\n", kept) is True
+    assert _host_firewall.confirm(host, rules="new rules\n").reverted is True
     assert kept.read_text() == "old rules\n"
 
 
 def test_an_interrupted_run_reverts_to_the_original_rules(kept: Path) -> None:
     kept.write_text("old rules\n")
-    armed(kept)
+    armed()
     kept.unlink()
-    armed(kept)
+    armed()
     assert _host_firewall.PREVIOUS.read_text() == "old rules\n"

@@ -47,9 +47,9 @@ def test_a_dry_run_reports_the_missing_drop_in_and_timer(tmp_path):
     facts = machine("m1", "c1", daemon_json="{}", files={}, python_libraries={}, commands={})
     inputs = {"docker_engine_idle_timeout": 0, "docker_engine_firewall_data_port": 4789}
     plays = role("docker_engine", docker_engine_host=facts | {"metrics_timer": False}, **inputs)
-    done = Stage(tmp_path, {"monsterstack.swarm._text_files": [({}, {})]}).play(plays, "--check")
+    done = Stage(tmp_path, {"monsterstack.swarm._files": [({}, {})]}).play(plays, "--check")
     assert done.code == 0, done.output
-    (written,) = (call["args"]["files"] for call in done.of("_text_files"))
+    (written,) = (call["args"]["files"] for call in done.of("_files"))
     program = {f"{workarounds.FOLDER}/{name}.py" for name in ("idle_timeout", "missed_stops")}
     assert set(written) == {workarounds.DROP_IN, workarounds.UNIT, *program, *FILES}
     assert written.items() >= FILES.items()

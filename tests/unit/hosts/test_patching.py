@@ -151,12 +151,12 @@ def test_only_nodes_with_updates_or_a_pending_reboot_are_patched(tmp_path):
     hosts = {name: {"docker_engine_lock_timeout": number} for number, name in enumerate(NODES)}
     responses = [
         (
-            {"state": "downloaded", "lock_timeout": number},
+            {"call": "download", "lock_timeout": number},
             {"pending": asdict(pending), "summary": ""},
         )
         for number, pending in enumerate(NODES.values())
     ]
-    responses.append(({"state": "installed"}, {"pending": asdict(NODES["m1"])}))
+    responses.append(({"call": "install"}, {"pending": asdict(NODES["m1"])}))
     (patch,) = role("node_turn", "do/patch.yml")
     done = Stage(tmp_path, {f"{OURS}._patches": responses}).play(
         [*role("docker_engine", "patches.yml"), patch | {"hosts": "docker_engine_changes"}],
@@ -164,7 +164,7 @@ def test_only_nodes_with_updates_or_a_pending_reboot_are_patched(tmp_path):
         hosts=hosts,
     )
     assert done.code == 0, done.output
-    patched = {call["host"] for call in done.of("_patches") if call["args"]["state"] == "installed"}
+    patched = {call["host"] for call in done.of("_patches") if call["args"]["call"] == "install"}
     assert patched == {"m2", "m3"}
 
 
@@ -172,12 +172,14 @@ def test_only_nodes_with_updates_or_a_pending_reboot_are_patched(tmp_path):
 def test_status_queries_updates_only_on_nodes_where_they_are_managed(tmp_path):
     answers = {
         f"{OURS}._swarm_info": [({}, status_sample.well())],
-        f"{OURS}._patches_info": [({}, {"pending": asdict(NODES["m2"]), "summary": "<ssl>"})],
+        f"{OURS}._patches": [
+            ({"call": "list_pending"}, {"pending": asdict(NODES["m2"]), "summary": "<ssl>"})
+        ],
     }
     hosts = {"m1": {}, "w1": {"docker_engine_security_updates": "nightly"}}
     done = Stage(tmp_path, answers).play("status.yml", "-e", f"page={tmp_path}/page", hosts=hosts)
     assert done.code == 0, done.output
-    assert [call["host"] for call in done.of("_patches_info")] == ["w1"]
+    assert [call["host"] for call in done.of("_patches")] == ["w1"]
     assert ["w1", "<ssl>"] in [line.split() for line in done.output.splitlines()]
     assert "&lt;ssl&gt;" in (tmp_path / "page").read_text()
 
@@ -187,7 +189,8 @@ def test_an_unmanaged_engine_is_only_excluded_from_automatic_updates(tmp_path):
     facts = machine("m1", "c1", daemon_json="{}", files={}, python_libraries={}, commands={})
     inputs = {"docker_engine_idle_timeout": 0, "docker_engine_firewall_data_port": 4789}
     plays = role("docker_engine", docker_engine_host=facts | {"auto_updates": BARE}, **inputs)
-    done = Stage(tmp_path, {f"{OURS}._auto_updates": [({}, {})]}).play(plays, "--check")
+    done = Stage(tmp_path, {f"{OURS}._patches": [({}, {})]}).play(plays, "--check")
     assert done.code == 0, done.output
-    assert [call["args"] for call in done.of("_auto_updates")] == [{"mode": "unmanaged"}]
+    (configured,) = done.of("_patches")
+    assert configured["args"] == {"call": "configure_automatic", "mode": "unmanaged"}
     assert "changed=1 " in done.output

@@ -241,7 +241,7 @@ def test_previews_and_the_jobs_of_swarm_cronjob_do_not_run(option):
     swarm.post("/services/create", {"Name": "cron", "TaskTemplate": template})
     swarm.tick(10, 200)
     with pytest.raises(_scheduled_jobs.JobError):
-        _scheduled_jobs.respond(swarm, "run", "", "mail", False)
+        _scheduled_jobs.respond(swarm, False, do="run", job="mail")
     assert (swarm.results(), swarm.levels()) == ([], [])
 
 
@@ -268,11 +268,12 @@ def test_five_logs_are_kept(swarm):
         swarm.end()
     swarm.tick(81)
     assert len(swarm.job().logs) == 5
-    assert _scheduled_jobs.respond(swarm, "logs", "", "mail", False).lines.count("  | sent") == 5
+    logs = _scheduled_jobs.respond(swarm, False, do="logs", job="mail")
+    assert logs.lines.count("  | sent") == 5
     with pytest.raises(_scheduled_jobs.JobError, match="Did you mean mail"):
-        _scheduled_jobs.respond(swarm, "logs", "", "mial", False)
+        _scheduled_jobs.respond(swarm, False, do="logs", job="mial")
     with pytest.raises(_scheduled_jobs.JobError, match="shop_mail"):
-        _scheduled_jobs.respond(swarm, "run", "", "", False)
+        _scheduled_jobs.respond(swarm, False, do="run", job="")
 
 
 @pytest.mark.parametrize(("image", "sent"), [("r.test/a/mail", True), ("other.test/mail", False)])

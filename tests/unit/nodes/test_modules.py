@@ -2,21 +2,23 @@
 
 import copy
 from collections.abc import Callable
-from types import SimpleNamespace
+from functools import partial
 from typing import Any
 
 import pytest
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.signatures import invoke
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model import stopped
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.nodes import MAINTENANCE
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
-from ansible_collections.monsterstack.swarm.plugins.module_utils.release import services
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
+    leftover_job,
+    services,
+)
 from ansible_collections.monsterstack.swarm.plugins.modules import (
-    _job_absent,
     _node_drain,
-    _service_restart,
     _service_spread,
-    _stack_state,
+    _stack_obstacles,
     _swarm_members,
 )
 
@@ -169,26 +171,18 @@ class FakeSwarm:
 @pytest.fixture
 def swarm(monkeypatch: pytest.MonkeyPatch) -> FakeSwarm:
     monkeypatch.setattr(services, "PAUSE", 0.0)
+    monkeypatch.setattr(_node_drain, "restart_seconds", lambda _services, _nodes: 0)
     return FakeSwarm()
 
 
-def call(work: Any, swarm: FakeSwarm, node: str = "w1", **params: Any) -> dict[str, Any]:
-    """A state of node_drain, as its main() calls it."""
-    check_mode = params.pop("check_mode", False)
-    module = SimpleNamespace(
-        params={
-            "force": False,
-            "timeout": 0.2,
-            "lock_owner": None,
-            "resting": [],
-            "demoted": False,
-            **params,
-        },
-        check_mode=check_mode,
-    )
-    engine: Any = swarm
-    result: dict[str, Any] = work(module, engine, _node_drain.find(engine, node))
-    return result
+def run(work: Any, swarm: FakeSwarm, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
+    """Call a module's function as a task does."""
+    given = {"engine": lambda: swarm, "check_mode": lambda: check_mode, "lock_owner": lambda: None}
+    return invoke(work, given, arguments)
+
+
+def call(work: Any, swarm: FakeSwarm, node: str = "w1", **arguments: Any) -> dict[str, Any]:
+    return run(work, swarm, node=node, **arguments)
 
 
 def spec(swarm: FakeSwarm, node: str = "w1") -> tuple[str, dict[str, str]]:
@@ -199,25 +193,25 @@ def spec(swarm: FakeSwarm, node: str = "w1") -> tuple[str, dict[str, str]]:
 def test_a_service_with_all_tasks_on_the_node_is_moved_before_the_drain(swarm: FakeSwarm) -> None:
     swarm.add_service("page", "w1", "w1", "w1")
     swarm.add_service("half", "w1", "w2")
-    result = call(_node_drain.drained, swarm)
+    result = call(_node_drain.drain_node, swarm)
     assert swarm.log == ["w1 worker pause", "roll page", "w1 worker drain"]
     assert result["changed"]
     assert [line.split(":")[0] for line in result["moves"]] == ["half", "page"]
     assert {task["NodeID"] for task in swarm.running()} == {"w2"}
     assert spec(swarm) == ("drain", {MAINTENANCE: "active"})
 
-    result = call(_node_drain.restored, swarm)
+    result = call(_node_drain.reactivate_node, swarm)
     assert (result["changed"], result["was"]) == (True, "active")
     assert spec(swarm) == ("active", {})
-    assert not call(_node_drain.restored, swarm)["changed"]
+    assert not call(_node_drain.reactivate_node, swarm)["changed"]
 
 
 def test_a_service_pinned_to_the_node_runs_again_after_reactivation(swarm: FakeSwarm) -> None:
     swarm.add_service("redis", "w1", order="stop-first", Constraints=["node.id == w1"])
-    result = call(_node_drain.drained, swarm)
+    result = call(_node_drain.drain_node, swarm)
     assert "redis: can run only on this node" in result["moves"][0]
     assert swarm.running()[0]["Status"]["State"] == "pending"
-    call(_node_drain.restored, swarm)
+    call(_node_drain.reactivate_node, swarm)
     assert swarm.running()[0]["NodeID"] == "w1"
 
 
@@ -227,8 +221,8 @@ def test_a_global_service_that_may_not_run_here_is_not_waited_for(
 ) -> None:
     swarm.add_service("gpu", Constraints=[f"node.id == {place}"])
     swarm.services["gpu"]["Spec"]["Mode"] = {"Global": {}}
-    call(_node_drain.drained, swarm)
-    call(_node_drain.restored, swarm)
+    call(_node_drain.drain_node, swarm)
+    call(_node_drain.reactivate_node, swarm)
     assert spec(swarm) == ("active", {})
 
 
@@ -236,22 +230,22 @@ def test_a_drain_that_times_out_reactivates_the_node(swarm: FakeSwarm) -> None:
     swarm.add_service("page", "w1", "w2")
     swarm.stuck = True
     with pytest.raises(_node_drain.DrainError, match=r"availability is active again: after 0 s 1"):
-        call(_node_drain.drained, swarm)
+        call(_node_drain.drain_node, swarm)
     assert spec(swarm) == ("active", {})
 
 
 def test_a_manually_drained_node_stays_drained(swarm: FakeSwarm) -> None:
     swarm.nodes["w1"]["Spec"]["Availability"] = "drain"
-    assert not call(_node_drain.drained, swarm)["changed"]
-    assert not call(_node_drain.restored, swarm)["changed"]
+    assert not call(_node_drain.drain_node, swarm)["changed"]
+    assert not call(_node_drain.reactivate_node, swarm)["changed"]
     assert swarm.log == []
 
 
 def test_an_interrupted_drain_resumes_and_keeps_the_original_availability(swarm: FakeSwarm) -> None:
     swarm.nodes["w1"]["Spec"].update(Availability="pause", Labels={MAINTENANCE: "active"})
     swarm.add_service("page", "w1")
-    assert call(_node_drain.drained, swarm)["was"] == "active"
-    call(_node_drain.restored, swarm)
+    assert call(_node_drain.drain_node, swarm)["was"] == "active"
+    call(_node_drain.reactivate_node, swarm)
     assert spec(swarm) == ("active", {})
 
 
@@ -259,7 +253,7 @@ def test_a_node_that_is_down_is_not_reactivated(swarm: FakeSwarm) -> None:
     swarm.nodes["w1"]["Spec"].update(Availability="drain", Labels={MAINTENANCE: "active"})
     swarm.nodes["w1"]["Status"]["State"] = "down"
     with pytest.raises(_node_drain.DrainError, match="the swarm lists it as down"):
-        call(_node_drain.restored, swarm)
+        call(_node_drain.reactivate_node, swarm)
     assert spec(swarm) == ("drain", {MAINTENANCE: "active"})
 
 
@@ -292,7 +286,7 @@ def test_quorum_is_checked_again_after_the_tasks_have_moved(
 
     monkeypatch.setattr(_node_drain, "move_all", moved)
     with pytest.raises(_node_drain.DrainError, match=r"m2 was not drained.*m2 must stay"):
-        call(_node_drain.drained, swarm, "m2")
+        call(_node_drain.drain_node, swarm, "m2")
     assert spec(swarm, "m2") == ("active", {})
 
 
@@ -317,13 +311,13 @@ def test_an_unsafe_drain_is_rejected_and_force_overrides_all_but_quorum(
     prepare(swarm)
     for check_mode in (True, False):
         with pytest.raises(_node_drain.DrainError, match=said):
-            call(_node_drain.drained, swarm, node, check_mode=check_mode)
+            call(_node_drain.drain_node, swarm, node, check_mode=check_mode)
     assert swarm.log == []
     if can_be_forced:
-        assert call(_node_drain.drained, swarm, node, check_mode=True, force=True)["changed"]
+        assert call(_node_drain.drain_node, swarm, node, check_mode=True, force=True)["changed"]
         assert swarm.log == []
         # A forced drain does not wait for tasks that cannot start elsewhere.
-        assert call(_node_drain.drained, swarm, node, force=True)["changed"]
+        assert call(_node_drain.drain_node, swarm, node, force=True)["changed"]
         assert spec(swarm, node) == ("drain", {MAINTENANCE: "active"})
         assert not swarm.running(NodeID=node)
 
@@ -338,11 +332,11 @@ def test_a_global_service_failing_on_another_node_does_not_block_reactivation(
     for task in swarm.tasks:
         if task["NodeID"] == "w2":
             task["DesiredState"], task["Status"]["State"] = "shutdown", "failed"
-    call(_node_drain.restored, swarm)
+    call(_node_drain.reactivate_node, swarm)
     with pytest.raises(
         _node_drain.DrainError, match="w2 was reactivated, but after 0 s agent: 0/1"
     ):
-        call(_node_drain.restored, swarm, "w2")
+        call(_node_drain.reactivate_node, swarm, "w2")
 
 
 def test_a_manager_due_for_demotion_can_be_drained_when_only_two_are_left(swarm: FakeSwarm) -> None:
@@ -351,8 +345,8 @@ def test_a_manager_due_for_demotion_can_be_drained_when_only_two_are_left(swarm:
     no_quorum(swarm)
     del swarm.nodes["m3"]
     with pytest.raises(_node_drain.DrainError, match="m2 must stay"):
-        call(_node_drain.drained, swarm, "m2", check_mode=True)
-    assert call(_node_drain.drained, swarm, "m2", check_mode=True, demoted=True)["changed"]
+        call(_node_drain.drain_node, swarm, "m2", check_mode=True)
+    assert call(_node_drain.drain_node, swarm, "m2", check_mode=True, demoted=True)["changed"]
 
 
 def test_an_ambiguous_hostname_is_rejected(swarm: FakeSwarm) -> None:
@@ -443,29 +437,8 @@ def test_an_unsafe_or_ineffective_membership_change_raises_an_error(
         step(members(swarm), swarm)
 
 
-class EndedError(Exception):
-    """What a module tells at its end."""
-
-    def __init__(self, **result: Any) -> None:
-        super().__init__(result)
-        self.result = result
-
-
-def spread(
-    swarm: FakeSwarm,
-    services: list[str] | None = None,
-    check_mode: bool = False,
-    work: Callable[[Any, Any], None] = _service_spread.run,
-) -> dict[str, Any]:
-    def end(**result: Any) -> None:
-        raise EndedError(**result)
-
-    params = {"stack": "s", "services": services, "timeout": 10, "lock_owner": None, "watch": True}
-    module: Any = SimpleNamespace(params=params, check_mode=check_mode, exit_json=end)
-    engine: Any = swarm
-    with pytest.raises(EndedError) as ended:
-        work(module, engine)
-    return ended.value.result
+def spread(swarm: FakeSwarm, **arguments: Any) -> dict[str, Any]:
+    return run(_service_spread.rebalance, swarm, stack="s", **arguments)
 
 
 def test_only_uneven_start_first_services_are_rebalanced(swarm: FakeSwarm) -> None:
@@ -498,16 +471,12 @@ def test_rebalancing_stops_after_three_rounds(swarm: FakeSwarm) -> None:
 
 def test_rebalancing_an_unknown_service_fails_and_lists_the_known_ones(swarm: FakeSwarm) -> None:
     swarm.add_service("s_page", "w1")
-    module: Any = SimpleNamespace(
-        params={"stack": "s", "services": ["pgae"], "timeout": 1, "lock_owner": None}
-    )
-    engine: Any = swarm
     with pytest.raises(services.ServiceError, match="no service pgae: it has page"):
-        _service_spread.run(module, engine)
+        spread(swarm, services=["pgae"])
 
 
 def restart(swarm: FakeSwarm, *names: str, check_mode: bool = False) -> dict[str, Any]:
-    return spread(swarm, list(names) or None, check_mode, _service_restart.run)
+    return run(_service_spread.restart, swarm, check_mode, stack="s", services=names, timeout=10)
 
 
 def test_a_restart_replaces_every_task_and_nothing_else(swarm: FakeSwarm) -> None:
@@ -559,44 +528,34 @@ def test_a_restart_that_fails_leaves_the_services_after_it_alone(swarm: FakeSwar
     swarm.add_service("s_page", "w1")
     swarm.add_service("s_redis", "w1")
     swarm.services["s_page"]["UpdateStatus"] = {"State": "paused", "Message": "update paused"}
-    params = {"stack": "s", "services": None, "timeout": 1, "lock_owner": None, "watch": True}
-    module: Any = SimpleNamespace(params=params, check_mode=False)
-    engine: Any = swarm
     with pytest.raises(services.ServiceError, match=r"page: paused.* were left alone"):
-        _service_restart.run(module, engine)
+        run(_service_spread.restart, swarm, stack="s", timeout=1)
     assert swarm.log == ["roll s_page"]
 
 
-def asked(check_mode: bool = False, **params: Any) -> Any:
-    """A module of its own, as its main() makes it."""
-    return SimpleNamespace(
-        params={"timeout": 0.1, "lock_owner": None, **params}, check_mode=check_mode
-    )
-
-
-def test_a_leftover_migration_job_is_removed_only_after_it_completes(swarm: FakeSwarm) -> None:
+def test_a_leftover_migration_job_is_removed_only_after_it_completes(
+    swarm: FakeSwarm, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """The next run neither removes a running migration nor starts a second one beside it."""
     swarm.add_service("shop_migrate", "w1")
     swarm.services["shop_migrate"]["Spec"]["Mode"] = {"ReplicatedJob": {}}
-    engine: Any = swarm
-    module = asked(stack="shop", service="migrate")
+    monkeypatch.setattr(leftover_job, "remove", partial(leftover_job.remove, seconds=0.1))
+    remove = partial(run, _stack_obstacles.remove_job, swarm, stack="shop", service="migrate")
     with pytest.raises(
         services.ServiceError, match="shop_migrate of an earlier run is still running"
     ):
-        _job_absent.run(module, engine)
+        remove()
     assert swarm.log == []
     swarm.tasks[0]["Status"]["State"] = "complete"
-    assert _job_absent.run(module, engine) == ["shop_migrate of an earlier run is removed"]
+    assert remove()["lines"] == ["shop_migrate of an earlier run is removed"]
     assert swarm.log == ["delete shop_migrate"]
-    assert _job_absent.run(module, engine) == []
+    assert remove()["lines"] == []
 
 
 def test_stopping_a_stack_keeps_failing_while_its_containers_still_run(swarm: FakeSwarm) -> None:
     """A repeated stop.yml must not report the stack as stopped while a database still writes."""
     swarm.add_service("shop_db", "w1")
     swarm.stuck = True
-    engine: Any = swarm
-    module = asked(stack="shop", state="stopped")
     for _time in ("first", "again"):
         with pytest.raises(services.ServiceError, match="db: still ending after"):
-            _stack_state.run(module, engine)
+            run(_service_spread.stop, swarm, stack="shop", timeout=0)

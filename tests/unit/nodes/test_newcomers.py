@@ -56,7 +56,7 @@ def test_a_manager_has_its_watch_and_refuses_clients_before_it_joins(tmp_path):
     }
     groups = [newcomers.NEW_MANAGERS, newcomers.STARTS_EDGE, newcomers.ADMITS_CLIENTS]
     grouping = {"ansible.builtin.add_host": {"name": "m1", "groups": groups}}
-    ours = ("_private_file", "_text_files", "_client_ports", "_new_proxy_wait")
+    ours = ("_files", "_ports", "_new_proxy_wait")
     answers = {f"{OURS}.{name}": [({}, {})] for name in ours}
     tokens = {"swarm_facts": {"JoinTokens": {"Manager": "m", "Worker": "w"}}}
     answers["community.docker.docker_swarm_info"] = [({}, tokens)]
@@ -86,7 +86,7 @@ def test_a_manager_has_its_watch_and_refuses_clients_before_it_joins(tmp_path):
     *before, closed, joined, waited, opened = calls
     assert any(call["args"].get("path", "").endswith("/receivers.json") for call in before)
     assert any("swarm-jobs.timer" in str(call["args"].get("commands")) for call in before)
-    assert closed["args"] == {"state": "closed", "nodes": ["10.0.0.2"]}
-    assert [call["args"].get("state") for call in (joined, opened)] == ["join", "open"]
-    assert waited["args"] == {"hostname": "m1"}
-    assert [call["host"] for call in done.of("_client_ports", "_text_files")].count("m2") == 0
+    assert closed["args"] == {"call": "refuse_clients", "nodes": ["10.0.0.2"]}
+    assert (joined["args"]["state"], opened["args"]) == ("join", {"call": "admit_clients"})
+    assert waited["args"] == {"call": "wait", "hostname": "m1"}
+    assert [call["host"] for call in done.of("_ports", "_files")].count("m2") == 0

@@ -13,20 +13,20 @@ from tests.unit.stand_ins import OURS, Answers, Played, Stage
 
 WELL = {"engine": {"running": True}, "swarm": {"state": "active"}}
 SILENT = {"engine": {"running": False}, "swarm": {"state": "unknown"}}
-# Each row: what the work is, what the node says after it, the states that node_drain was asked for,
+# Each row: what the work is, what the node says after it, the calls of _node_drain,
 # and the end that is told.
 TURNS: dict[str, tuple[str, dict[str, Any], list[str], str]] = {
-    "all goes well": ("true", WELL, ["drained", "restored"], ""),
+    "all goes well": ("true", WELL, ["drain_node", "reactivate_node"], ""),
     "the work fails": (
         "false",
         WELL,
-        ["drained", "restored"],
+        ["drain_node", "reactivate_node"],
         "It takes tasks as before (active). The nodes after it were left alone.",
     ),
     "its engine is silent afterwards": (
         "false",
         SILENT,
-        ["drained"],
+        ["drain_node"],
         "Its engine does not respond (journalctl -u docker), so it gets no work. Repair it, "
         "then: ansible-playbook monsterstack.swarm.maintenance -i HOSTS -e do=nothing -e node=w1",
     ),
@@ -39,8 +39,8 @@ def turn(tmp_path: Path, work: list[dict[str, Any]], said: dict[str, Any], **mor
         f"{OURS}._stack_lock": [({}, {})],
         f"{OURS}._host_info": [({}, said)],
         f"{OURS}._node_drain": [
-            ({"state": "drained"}, {"moves": ["web moves to w2"], "seconds": 3}),
-            ({"state": "restored"}, {"availability": "active"}),
+            ({"call": "drain_node"}, {"moves": ["web moves to w2"], "seconds": 3}),
+            ({"call": "reactivate_node"}, {"availability": "active"}),
         ],
         f"{OURS}._availability_probe": [
             ({"state": "started"}, {"pid": 7}),
@@ -74,7 +74,7 @@ def test_a_node_is_reactivated_after_maintenance_if_its_engine_responds(
     tmp_path: Path, work: str, said: dict[str, Any], asked: list[str], told: str
 ) -> None:
     done = turn(tmp_path, [{"name": "Own work", "ansible.builtin.command": work}], said)
-    assert [call["args"]["state"] for call in done.of("_node_drain")] == asked, done.output
+    assert [call["args"]["call"] for call in done.of("_node_drain")] == asked, done.output
     text = " ".join(done.output.split())
     assert done.code == (2 if told else 0), done.output
     assert told in re.sub(r"(?<= -i )\S+", "HOSTS", text)
@@ -116,7 +116,10 @@ def test_a_node_is_reactivated_after_a_missing_include(tmp_path: Path) -> None:
     """Ansible names no failed task for a missing include. The rescue must work without one."""
     done = turn(tmp_path, [{"ansible.builtin.include_tasks": "missing.yml"}], WELL)
     assert done.code == 2, done.output
-    assert [call["args"]["state"] for call in done.of("_node_drain")] == ["drained", "restored"]
+    assert [call["args"]["call"] for call in done.of("_node_drain")] == [
+        "drain_node",
+        "reactivate_node",
+    ]
     assert "It takes tasks as before (active)." in " ".join(done.output.split())
 
 

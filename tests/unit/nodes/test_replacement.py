@@ -19,7 +19,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client i
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import read_records
 from ansible_collections.monsterstack.swarm.tests.unit.machines import machine
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
-from tests.unit.function_stand_ins import CREDENTIALS, WORK
+from tests.unit.function_stand_ins import CREDENTIALS, START, WORK
 from tests.unit.mock_engine import engine
 from tests.unit.nodes import dead_swarm
 from tests.unit.nodes.dead_swarm import PIN, REGISTRY_PIN, dead, digest, image, node
@@ -43,7 +43,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp=None, task_vars=None):
         host = self._task.delegate_to or task_vars["inventory_hostname"]
-        call = {"host": host, **self._task.args}
+        call = {"host": host, **self._task.args.get("arguments", {}), **self._task.args}
         name = self._task.action.rpartition(".")[2]
         return Engine(os.environ["MOCK_ENGINE"]).post(f"/stage/{name}", call)
 """
@@ -128,9 +128,10 @@ class Swarm:
     def _set_stage(self):
         (self.folder / "stacks/shop").mkdir(parents=True)
         (self.folder / "stacks/shop/compose.yml").write_text("services: {web: {image: 'web:1'}}")
-        quiet = ("stack_verdict", "_swarm_nodes", "_container_save")
+        quiet = ("stack_verdict", "_container_save")
         answers = {f"{OURS}.{name}": [({}, {})] for name in quiet}
         answers |= {
+            f"{OURS}._swarm": [({"call": "update_nodes"}, {})],
             CREDENTIALS: [({}, {"folder": str(self.folder), "kept": {}})],
             WORK: [({}, {"work": {}, "turns": [], "lock": False})],
         }
@@ -138,10 +139,11 @@ class Swarm:
         for name in self.STAND_INS:
             stage._put(stage.swarm / f"plugins/action/{name}.py", ASKING)
         socket = {"docker_host": {"type": "str", "default": f"unix://{self.folder}/s"}}
+        patch = f"from ..module_utils.engine.calls import OPTIONS\nOPTIONS.update({socket!r})\n"
         for name in ("_replacement_state", "_stack_data"):
             text = (PROJECT / f"plugins/modules/{name}.py").read_text()
-            assert "**ENGINE_OPTIONS" in text
-            text = text.replace("**ENGINE_OPTIONS", f"**{socket!r}")
+            assert START in text
+            text = text.replace(START, patch + START)
             stage._put(stage.swarm / f"plugins/modules/{name}.py", text)
         preflight = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())[0]
         stage._put(stage.swarm / "playbooks/site.yml", json.dumps([preflight, STEP]))

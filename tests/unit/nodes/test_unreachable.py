@@ -52,7 +52,8 @@ class Outage:
     def route(self, module, answer):
         """Give a module its action, as meta/runtime.yml does outside of a stage, and an answer."""
         plugins = self.stage.swarm / "plugins"
-        (plugins / f"action/{module}.py").symlink_to(plugins / "action/_print_failure.py")
+        if not (action := plugins / f"action/{module}.py").exists():
+            action.symlink_to(plugins / "action/_print_failure.py")
         (plugins / f"modules/{module}.py").unlink()  # a link into the checkout
         (plugins / f"modules/{module}.py").write_text(MODULE.format(json.dumps(answer)))
 
@@ -72,11 +73,13 @@ def plays_of(name):
 
 @pytest.mark.extended
 def test_an_operation_succeeds_without_the_first_manager_and_a_worker(tmp_path):
-    cluster = Outage(tmp_path, {f"{OURS}._stack_state": [({}, {})]}, "m2", ("m1", "w1"))
+    cluster = Outage(
+        tmp_path, {f"{OURS}._service_spread": [({"call": "stop"}, {})]}, "m2", ("m1", "w1")
+    )
     cluster.stage.callback = CONCISE
     done, result = cluster.play("stop.yml")
     assert done.code == 0, done.output
-    assert [call["host"] for call in done.of("_stack_state")] == ["m2"]
+    assert [call["host"] for call in done.of("_service_spread")] == ["m2"]
     assert (result["succeeded"], result["errors"]) == (True, [])
     assert sorted(result["unreachable"]) == ["m1", "w1"]
     assert (cluster.junit.get("failures"), len(cluster.junit.findall(".//skipped"))) == ("0", 2)
@@ -88,7 +91,9 @@ def test_an_operation_succeeds_without_the_first_manager_and_a_worker(tmp_path):
 
 @pytest.mark.extended
 def test_an_unreachable_node_does_not_hide_a_failed_operation(tmp_path):
-    cluster = Outage(tmp_path, {f"{OURS}._stack_state": [({}, {"failed": True, "msg": "no"})]})
+    cluster = Outage(
+        tmp_path, {f"{OURS}._service_spread": [({"call": "stop"}, {"failed": True, "msg": "no"})]}
+    )
     done, result = cluster.play("stop.yml")
     assert done.code == 2, done.output
     assert (result["succeeded"], result["unreachable"]) == (False, ["w1"])
@@ -98,7 +103,9 @@ def test_an_unreachable_node_does_not_hide_a_failed_operation(tmp_path):
 
 @pytest.mark.extended
 def test_a_run_fails_if_no_node_responds(tmp_path):
-    cluster = Outage(tmp_path, {f"{OURS}._stack_state": [({}, {})]}, down=("m1", "w1"))
+    cluster = Outage(
+        tmp_path, {f"{OURS}._service_spread": [({"call": "stop"}, {})]}, down=("m1", "w1")
+    )
     done, result = cluster.play("stop.yml")
     assert done.code == 2, done.output
     assert (result["succeeded"], sorted(result["unreachable"])) == (False, ["m1", "w1"])
@@ -156,7 +163,7 @@ def test_every_stack_operation_skips_unreachable_nodes(name):
 @pytest.mark.extended
 def test_old_images_stay_on_a_node_that_went_down_during_the_release(tmp_path):
     cluster = Outage(tmp_path, {})
-    cluster.route("_release_clean_up", {})
+    cluster.route("_registry_expire", {})
     summary = {"old_images": {"w1": ["web@sha256:1"]}}
     primary = {"name": "m1", "groups": "swarm_primary", "release_summary": summary}
     first = {"hosts": "m1", "gather_facts": False, "tasks": [{"ansible.builtin.add_host": primary}]}
