@@ -84,7 +84,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         path, _mark, self.query = self.path.partition("?")
-        self.body = self.rfile.read(int(self.headers["Content-Length"]))
+        self.body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         route = self.server.routes.get(path)
         with contextlib.suppress(OSError):
             self.wfile.write(b"HTTP/1.0 %d -\r\n\r\n" % (503 if route is None else 200))

@@ -4,6 +4,7 @@ import base64
 import dataclasses
 import json
 import os
+import zlib
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -11,6 +12,8 @@ import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 from click.testing import CliRunner
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.backup.node_program import PROGRAM
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import DEFAULT_HOST
 from monsterstack.access import Access
 from monsterstack.live import inventory, modules, vault_values
 from monsterstack.main import application
@@ -22,14 +25,21 @@ from tests.unit.cli.test_main import write
 project, engine, hosts = test_live.project, test_live.engine, test_live.hosts
 LINE = "2026-01-01T00:00:00.123456789Z the key is {}\n"
 READS = {"ca": "", "has_backups": False, "has_postgres": False, "has_updates": False}
+MEMBER = {"status": {"members": []}, "lines": ["the member is well"]}
+PROGRAMS = {
+    "apt": "",
+    "apt-get": "echo 'Inst curl [1] (2 Debian-Security:13/stable-security [amd64])'",
+    "docker": f"case $* in ps*) echo c ;; *'pgcluster status') echo '{json.dumps(MEMBER)}' ;; esac",
+    "swarm-backup": "echo no repository >&2; exit 1",
+}
 
 
 @pytest.fixture
 def run(hosts, tmp_path, monkeypatch, capfd):
     """Run a command in this process. `playbook` says whether it would have started one."""
     same = {"stacks": ["shop"], "listed": ["shop", "edge"], "is_static": True, "status": READS}
-    rows = [json.dumps({**same, "host": dataclasses.asdict(host)}) for host in hosts]
-    monkeypatch.setattr(inventory, "_resolve", lambda *_: "\n".join(rows))
+    rows = [{**same, "host": dataclasses.asdict(host)} for host in hosts]
+    monkeypatch.setattr(inventory, "_resolve", lambda *_: "\n".join(map(json.dumps, rows)))
     monkeypatch.setattr(modules, "NODE_CACHE", str(tmp_path / "node-cache"))
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
 
@@ -86,8 +96,60 @@ def test_status_writes_its_page_and_its_result(run, monkeypatch):
 
 
 def test_the_status_module_runs_without_ansible(run, hosts, tmp_path):  # noqa: ARG001
-    result = modules.run(hosts[1], "_swarm_info", docker_host=f"unix://{tmp_path}/none")
+    result = modules.run(
+        hosts[1], "_swarm_info", call="read", docker_host=f"unix://{tmp_path}/none"
+    )
     assert (result["answers"], result["releases"]) == (False, {})
+
+
+@pytest.fixture
+def programs(engine, tmp_path, monkeypatch):
+    """Give the node PROGRAMS, and point the modules' fixed paths at these and the test's engine."""
+    for name, text in PROGRAMS.items():
+        write(tmp_path / "bin" / name, f"#!/bin/sh\n{text}\n").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
+    paths = {
+        DEFAULT_HOST: f"unix://{engine.server_address}",
+        PROGRAM: f"{tmp_path}/bin/swarm-backup",
+        "/usr/bin/{name}": f"{tmp_path}/bin/{{name}}",
+    }
+    real = modules._archive
+
+    def archive(module):
+        sources = zlib.decompress(base64.b64decode(real(module))).decode()
+        for path, own in paths.items():
+            sources = sources.replace(path, own)
+        return base64.b64encode(zlib.compress(sources.encode())).decode()
+
+    monkeypatch.setattr(modules, "_archive", archive)
+
+
+@pytest.mark.usefixtures("programs")
+def test_status_runs_each_of_its_modules_without_ansible(run, engine, monkeypatch):
+    for part in ("has_backups", "has_postgres", "has_updates"):
+        monkeypatch.setitem(READS, part, True)
+    engine.routes |= {
+        "/info": {"Swarm": {"NodeID": "n", "ControlAvailable": True}, "DockerRootDir": "/"},
+        "/swarm": {"CreatedAt": "2026-01-01T00:00:00Z"},
+        "/networks": [],
+    }
+    # Unlike the live commands, a module negotiates the API's version.
+    engine.routes |= {f"/v1.41{path}": route for path, route in engine.routes.items()}
+    engine.routes["/_ping"] = "OK"
+    results, real = {}, modules.run
+    monkeypatch.setattr(
+        modules, "run", lambda *args, **more: results.setdefault(args[1], real(*args, **more))
+    )
+    done = run("status")
+    assert (done.code, done.playbook) == (0, False), results
+    swarm, backups = results["_swarm_info"], results["_volume_backup_info"]
+    assert [service["full_name"] for service in swarm["services"]] == ["shop_web"]
+    assert (swarm["drift"], swarm["routes"], swarm["warnings"]) == ([], [], [])
+    assert (list(backups["updated"]), backups["error"]) == (["shop_web"], "no repository")
+    assert results["_patches"]["pending"]["security"] == ["curl"]
+    assert "the backups cannot be listed: no repository" in done.output
+    assert "the member is well" in done.output
+    assert results["_patches"]["summary"] in done.output
 
 
 @pytest.mark.parametrize(
