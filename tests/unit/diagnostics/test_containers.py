@@ -71,8 +71,7 @@ def test_a_log_that_does_not_end_in_time_gets_a_note(engine, monkeypatch):
 
     engine.routes["/containers/c/logs"] = endless_log
     monkeypatch.setattr(_containers, "LOG_SECONDS", 0)
-    params = {"stack": "shop", "service": "", "node": "m1", "since": None, "grep": "", "lines": 9}
-    (note,) = _containers.read_logs(params)["notes"]
+    (note,) = _containers.read_logs(stack="shop", node="m1", lines=9)["notes"]
     assert note.startswith("m1: the logs were not fully read")
 
 

@@ -239,14 +239,16 @@ def test_only_missing_standby_images_are_pulled_and_a_failure_only_warns(tmp_pat
         "m1": {"hostname": "a", "digests": [image], "releases": releases},
         "w1": {"hostname": "b"},
     }
-    done = Stage(tmp_path, {f"{OURS}._standby_images": [({}, {"problems": ["no route"]})]}).play(
+    answers = {f"{OURS}._registry_logins:pull_standby": [({}, {"problems": ["no route"]})]}
+    done = Stage(tmp_path, answers).play(
         [summary, play("release.yml", "Pull the images that nodes may have to run")],
         hosts={name: {"preflight_host": info(name) | host} for name, host in facts.items()},
         stacks=["portainer"],
         registry_password="t0ken",
     )
     assert done.code == 0, done.output
-    (call,) = done.of("_standby_images")
+    (call,) = done.of("_registry_logins:pull_standby")
     assert call["host"] == "w1"
-    assert call["args"] == {"images": [image], "username": "swarm", "password": "t0ken"}
+    login = {"username": "swarm", "password": "t0ken"}
+    assert call["args"] == {"call": "pull_standby", "images": [image], **login}
     assert "no route" in done.output

@@ -2,14 +2,15 @@
 
 import json
 from pathlib import Path
-from typing import Any
+from unittest.mock import Mock
 
 import pytest
 import yaml
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import rendering
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import mounts
-from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import lint_report
+from tests.unit.function_stand_ins import CLUSTER_PLAN, CREDENTIALS, VALIDATE
 from tests.unit.stand_ins import OURS, Answers, Stage
 
 # Addresses of a range for documentation: whoever asks these hosts learns that there are none.
@@ -139,7 +140,7 @@ def found(exists: bool) -> Answers:
     return {
         VALIDATE: [({}, {})],
         f"{OURS}._host_info": [({}, {**info, "addresses": [], "stacks": {}})],
-        f"{OURS}._cluster_plan": [({}, plan)],
+        CLUSTER_PLAN: [({}, plan)],
         CREDENTIALS: [({}, {"folder": "/nowhere", "kept": {}})],
         f"{OURS}._stack_release": [({}, {"failed": True, "msg": "asked the cluster"})],
     }
@@ -171,27 +172,18 @@ def test_the_lint_contacts_hosts_only_with_the_cluster_key_or_on_request(
     done = stage.play("lint.yml", *words, hosts=AWAY)
     assert said in done.output, done.output
     assert bool(done.of("_host_info")) == asks
-    refuses = [call["args"]["needs_cluster"] for call in done.of("_cluster_plan")]
+    refuses = [call["args"]["needs_cluster"] for call in done.of(CLUSTER_PLAN)]
     assert refuses == ([typed == ["offline=false"]] if asks else [])
 
 
-FOUND = """
-from ansible.module_utils.basic import AnsibleModule
-
-module = AnsibleModule({"stack": {}, "compose": {}, "report": {}, "fail": {}})
-one = {"rule": "restart-on-failure", "severity": "warning", "service": "web"}
-module.exit_json(errors=[], notices=[], summary="no errors, 1 warning", findings=[one])
-"""
-
-
-@pytest.mark.extended
 def test_findings_from_a_cluster_are_written_to_the_report(tmp_path: Path) -> None:
-    stage = Stage(tmp_path, {}, {"_stack_lint": FOUND})
-    words: dict[str, Any] = {"stack": "shop", "compose": {"services": {"web": {}}}}
-    words["report"] = str(tmp_path / "lint.json")
-    task = {"name": "Lint", f"{OURS}._stack_lint": words}
-    done = stage.play([{"hosts": "managers", "gather_facts": False, "tasks": [task]}])
-    assert "The stack shop with 1 service: no errors, 1 warning.\n" in done.output
-    report = json.loads((tmp_path / "lint.json").read_text())
+    display, file = Mock(), tmp_path / "lint.json"
+    given = {"stack": "shop", "compose": {"services": {"web": {}}}, "report": str(file)}
+    finding = {"rule": "restart-on-failure", "severity": "warning", "service": "web"}
+    result = {"notices": [], "summary": "no errors, 1 warning", "findings": [finding]}
+    assert lint_report.publish(display, given, False, result) == ""
+    printed = [call.args[0] for call in display.display.call_args_list]
+    assert printed == ["The stack shop with 1 service: no errors, 1 warning."]
+    report = json.loads(file.read_text())
     assert report["compared_with"] == "cluster"
     assert report["counts"] == {"error": 0, "warning": 1, "notice": 0}

@@ -161,7 +161,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.detail import Detail
 
-module = AnsibleModule({})
+module = AnsibleModule({"call": {}})
 progress.event(Detail("1/1 replicas"))
 progress.event("shop", progress.LIVE)
 progress.event("    web | KeyError", progress.LOG)
@@ -179,7 +179,10 @@ def test_a_crash_after_the_site_went_live_is_printed_once(tmp_path, monkeypatch)
     stage = Stage(tmp_path, {}, modules={"_volume_restore": WATCHER})
     stage.callback = CONCISE
     failure = ["Rolled back.", "    web | KeyError"]
-    tasks = [{f"{OURS}._volume_restore": {}}, {f"{OURS}.say": {"refuse": True, "lines": failure}}]
+    tasks = [
+        {f"{OURS}._volume_restore": {"call": "fill"}},
+        {f"{OURS}.say": {"refuse": True, "lines": failure}},
+    ]
     plays = [{"hosts": "all", "gather_facts": False, "tasks": tasks}]
     stage._put(stage.swarm / "playbooks/deploy.yml", json.dumps(plays))
     inputs = {"stacks": {"shop": {"routes": {"web": {}}, "hosts": ["shop.test"]}}}

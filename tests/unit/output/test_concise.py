@@ -24,7 +24,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import progress
 
-module = AnsibleModule({})
+module = AnsibleModule({"call": {}})
 progress.event("first event")
 progress.status("half done")
 for _try in range(600):
@@ -56,7 +56,7 @@ def test_a_good_run_prints_changes_events_and_messages(tmp_path, monkeypatch):
         {"block": [{"fail": {"msg": "handled"}}], "rescue": [{"set_fact": {"c": 1}}]},
         {"debug": {"msg": "hello"}, "run_once": True},
         {"debug": {"msg": "hunter2"}, "no_log": True},
-        {f"{OURS}._volume_restore": {}, "run_once": True},
+        {f"{OURS}._volume_restore": {"call": "fill"}, "run_once": True},
         {"name": "Write", "copy": {"dest": str(file), "content": "new\n"}, "run_once": True},
     ]
     done, lines = play(tmp_path, tasks, "--diff", modules={"_volume_restore": MODULE})
@@ -161,7 +161,7 @@ def test_verbose_output_uses_ansibles_default_format(tmp_path):
 def test_a_command_in_a_warning_gets_the_inventory(tmp_path):
     module = MODULE.partition("progress.event")[0]
     module += 'module.warn("Run: ansible-playbook playbooks/doctor.yml"); module.exit_json()'
-    tasks = [{f"{OURS}._volume_restore": {}}]
+    tasks = [{f"{OURS}._volume_restore": {"call": "fill"}}]
     done, lines = play(tmp_path, tasks, modules={"_volume_restore": module})
     (warning,) = (line for line in lines if "Run: " in line)
     assert re.search(r"doctor\S* -i \S*inventory/mine", warning), done.output

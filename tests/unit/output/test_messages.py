@@ -14,8 +14,8 @@ PROJECT = Path(__file__).resolve().parents[3]
 REFUSALS = {"one_line": ["it is wrong: 'so'"], "two_lines": ["a first thing", "a second thing"]}
 # A module without an action of its own, one that waits on the manager, and the locks.
 FAILING: dict[str, dict[str, Any]] = {
-    "_swarm_nodes": {"nodes": [{"hostname": "w1"}]},
-    "_node_drain": {"node": "w1", "state": "drained"},
+    "_swarm": {"call": "update_nodes", "arguments": {"nodes": [{"hostname": "w1"}]}},
+    "_node_drain": {"call": "drain_node", "arguments": {"node": "w1"}},
     "_stack_lock": {"scope": "cluster", "state": "taken"},
 }
 INVENTORY = {

@@ -170,7 +170,13 @@ INCLUDE = {"import_tasks", "include_tasks"}
 ROLES = {"import_role", "include_role"}
 PURE = {"add_host", "assert", "fail", "meta", "set_fact", *INCLUDE}
 ON_CONTROLLER = {"copy", "file"}
-STATE_READ = {"_stack_lock", "_stack_release"}  # with state=read
+# The calls that only read, of modules that have others too.
+READING = {
+    "_containers": ("read_logs", "read_stats", "find"),
+    "_patches": ("list_pending",),
+    "_registry_logins": ("check",),
+    "_stack_release": ("read",),
+}
 KEYWORDS = frozenset(
     [
         "name",
@@ -295,16 +301,18 @@ def harmless(module: str, short: str, args: Any, local: bool) -> bool:
         return short in PURE or (local and short in ON_CONTROLLER)
     if module != f"monsterstack.swarm.{short}":
         return False
-    if short in STATE_READ and args.get("state") == "read":
+    if short == "_stack_lock" and args.get("state") == "read":
         return True
-    if short == "_containers":
-        return args["operation"] in ("logs", "stats", "find")
+    if short in READING:
+        return args["call"] in READING[short]
     sources = [ROOT / "plugins" / kind / f"{short}.py" for kind in ("modules", "action")]
+    if short == "_controller":
+        sources = [ROOT / "plugins/plugin_utils/calls" / f"{args['call'].partition('.')[0]}.py"]
     texts = [path.read_text(encoding="utf-8") for path in sources if path.exists()]
     return bool(texts) and not any(REPORTS_CHANGE.search(text) for text in texts)
 
 
-REPORTS_CHANGE = re.compile(r"changed(?:=|\": )(?!False\b)")
+REPORTS_CHANGE = re.compile(r"changed(?:=|\": )(?!False\b)|\bchanged: bool|\b(?:Changed|Report)\(")
 WORDS = load(ROOT / "playbooks/vars/words.yml")["words"]
 # Each row: a task, and whether it counts as one that may change a host.
 TASKS: dict[str, tuple[dict[str, Any], bool]] = {
@@ -327,8 +335,8 @@ TASKS: dict[str, tuple[dict[str, Any], bool]] = {
         False,
     ),
     "another condition": ({"ansible.builtin.reboot": {}, "when": "not x | default(false)"}, True),
-    "a container's log": ({"monsterstack.swarm._containers": {"operation": "logs"}}, False),
-    "a container's command": ({"monsterstack.swarm._containers": {"operation": "exec"}}, True),
+    "a container's log": ({"monsterstack.swarm._containers": {"call": "read_logs"}}, False),
+    "a container's command": ({"monsterstack.swarm._containers": {"call": "execute"}}, True),
     "a command": ({"ansible.builtin.command": "true"}, True),
     "a file of a host": ({"ansible.builtin.copy": {}}, True),
     "a file of the controller": (
@@ -345,6 +353,13 @@ TASKS: dict[str, tuple[dict[str, Any], bool]] = {
         True,
     ),
     "a module that reports changes": ({"monsterstack.swarm._node_drain": {}}, True),
+    "a module that returns Changed": ({"monsterstack.swarm._ports": {}}, True),
+    "a function that prints": (
+        {"monsterstack.swarm._controller": {"call": "status_report.print_status"}}, False
+    ),
+    "a function that starts a release": (
+        {"monsterstack.swarm._controller": {"call": "further_releases.rehearse"}}, True
+    ),
 }  # fmt: skip
 
 

@@ -33,9 +33,10 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime.vocabul
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 NAMES = {*CHECKS, *RULES}
 PREFLIGHT = (
-    "action/_command_line",
-    "action/_preflight_steps",
-    "action/_cluster_plan",
+    "plugin_utils/calls/command_line",
+    "plugin_utils/calls/preflight",
+    "plugin_utils/calls/cluster_plan",
+    "plugin_utils/preflight/checks",
     "plugin_utils/preflight/work_plan",
 )
 # The errors of these modules can be skipped, so a default name would be the wrong one.
@@ -73,8 +74,8 @@ def test_the_table_has_the_names_that_the_code_uses():
         if path.name != "check_names.py" and ("check_names" in source or is_check):
             tree = ast.parse(source)
             literal |= texts(tree)
-            for call in [*calls(tree, "named"), *calls(tree, "rejections")]:
-                used |= texts(call.args[0])
+            for name in ("named", "rejections", "preflight.reject", "self.reject"):
+                used = used.union(*(texts(call.args[0]) for call in calls(tree, name)))
     assert used <= NAMES
     assert set(CHECKS) <= literal
 
@@ -88,6 +89,8 @@ def test_every_preflight_rejection_has_a_check_name(plugin):
         if isinstance(node, ast.Assign | ast.NamedExpr) and calls(node.value, "rejections")
     }
     reasons = [call.args[1] for call in calls(tree, "printing.refuse")]
+    for call in calls(tree, "CallError"):
+        reasons += [arg.value if isinstance(arg, ast.Starred) else arg for arg in call.args]
     assert reasons
     bare = [one for one in reasons if not calls(one, "rejections") and ast.unparse(one) not in made]
     assert [ast.unparse(one) for one in bare] == []

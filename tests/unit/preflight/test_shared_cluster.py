@@ -158,7 +158,7 @@ def as_guest(tmp_path, monkeypatch, running, *command, **more):
     monkeypatch.setattr(recordings, "info", facts)
 
     def stage(folder, answers):
-        return Stage(folder, {**answers, f"{OURS}._project_owners": [({}, {})]})
+        return Stage(folder, {**answers, f"{OURS}._swarm:record_owners": [({}, {})]})
 
     monkeypatch.setattr(recordings, "Stage", stage)
     return recordings.release(tmp_path, *command, project_name="b")
@@ -170,8 +170,8 @@ def test_a_guests_deploy_records_its_stack_before_the_lock(tmp_path, monkeypatch
     grown = {"swarm": swarm_of(*nodes), "volumes": ["postgres_pgcluster"]}
     done = as_guest(tmp_path, monkeypatch, ["blog", "postgres"], *recordings.UPDATE, **grown)
     assert done.code == 0, done.output
-    assert done.order("_project_owners", "_stack_lock")[0] == "_project_owners"
-    assert done.of("_project_owners")[0]["args"]["wanted"] == {"shop": "b"}
+    assert done.order("_swarm:record_owners", "_stack_lock")[0] == "_swarm:record_owners"
+    assert done.of("_swarm:record_owners")[0]["args"]["wanted"] == {"shop": "b"}
 
 
 @pytest.mark.parametrize(

@@ -35,7 +35,7 @@ def test_a_run_writes_its_errors_and_releases_to_result_json(tmp_path: Path) -> 
     )
     tasks = [
         {
-            **task("_node_drain", state="secret"),
+            **task("_node_drain", call="drain_node", arguments={"node": "secret"}),
             "no_log": True,
             "when": "inventory_hostname == 'm2'",
         },

@@ -22,7 +22,6 @@ class ActionModule(ActionBase):
 
     def run(self, tmp=None, task_vars=None):
         args = self._task.args
-        templar = self._templar.copy_with_new_env(available_variables=task_vars)
         other = _compat.task_variables(self._task, "w1")
         queue = Display()._final_q
         _compat.prepare_for_forks()
@@ -37,8 +36,6 @@ class ActionModule(ActionBase):
             "call": dict(_compat.role_call_variables(self._task)),
             "other": [other["inventory_hostname"], other["of_play"]],
             "raw": _compat.host_variables(task_vars["hostvars"], "w1")["own"],
-            "said": _compat.run_action(self, "monsterstack.swarm.say", {"lines": "hi"}, templar),
-            "own args": self._task.args,
         }
         _compat.detach_display()
         found["detached"] = Display()._final_q is None
@@ -92,8 +89,3 @@ def test_a_task_is_a_child_of_ansible_playbook(found):
 
 def test_only_the_block_is_rescued(found):
     assert (found["block"]["rescued"], found["always"]["rescued"]) == (True, False)
-
-
-def test_an_action_runs_within_another(found):
-    assert found["block"]["said"]["lines"] == ["hi"]
-    assert list(found["block"]["own args"]) == ["file"]

@@ -30,7 +30,7 @@ PLAY = """
   vars: {preflight_reads_stack: true}
 - hosts: managers
   gather_facts: false
-  tasks: [monsterstack.swarm._patches_info: ]
+  tasks: [monsterstack.swarm._patches: {call: list_pending}]
 """
 
 

@@ -5,7 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.action._stack_render import _keep_from_git
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.calls.stack_render import (
+    _keep_from_git,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.runtime import ignored_folders
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.scaffold import compose_project
 
