@@ -3,15 +3,11 @@
 import ast
 import inspect
 import json
-import textwrap
+import re
 
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.action import (
-    _preflight_report,
-    _preflight_steps,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics import doctor
 from ansible_collections.monsterstack.swarm.plugins.module_utils.diagnostics.from_preflight import (
     added,
@@ -26,6 +22,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.model.findings 
     notice,
     warning,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.calls import (
+    preflight,
+    preflight_report,
+)
 from ansible_collections.monsterstack.swarm.tests.unit.diagnostics.test_doctor import (
     ADDRESSES,
     Cluster,
@@ -39,16 +39,24 @@ def load(path):
     return yaml.safe_load((PROJECT / path).read_text("utf-8"))
 
 
+def complete_facts(cluster):
+    """Add the facts that only preflight reads."""
+    for facts in cluster.infos.values():
+        facts |= {"files": {}, "stacks": {}, "reserved": {}, "memory_bytes": 2**33}
+        facts |= {"python_libraries": {}, "commands": {"docker": True, "buildx": True, "nft": True}}
+        facts["os"] |= {"id": "debian", "version_id": "13", "package_manager": "apt", "like": []}
+
+
 def test_the_doctor_skips_only_preflight_steps_without_checks():
     """A stopped stack is rejected there, but only for playbooks that set preflight_started."""
     assert "preflight_started" not in load("playbooks/site.yml")[0]["vars"]
-    for step in _preflight_report.PREPARING:
-        source = textwrap.dedent(
-            inspect.getsource(getattr(_preflight_steps.ActionModule, f"_{step}"))
-        )
+    for step in preflight_report.PREPARING:
+        source = inspect.getsource(preflight.STEPS[step])
         used = {node.attr for node in ast.walk(ast.parse(source)) if hasattr(node, "attr")}
-        assert not used & {"_validate", "_call", "_warnings"}, step
-        assert source.count("RejectedError") == source.count("preflight_started"), step
+        assert not used & {"validate", "protect", "report_credentials", "warnings"}, step
+        assert len(re.findall(r"raise |[.]reject[(]", source)) == source.count(
+            "preflight_started"
+        ), step
 
 
 def test_the_doctor_gives_preflight_the_inputs_of_site_yml():
@@ -56,19 +64,19 @@ def test_the_doctor_gives_preflight_the_inputs_of_site_yml():
     # These say what a run does, and not what it checks.
     acting = ("parts", "start", "roles", "skip_unreachable", "lock")
     checking = {key: site[key] for key in site if key.removeprefix("preflight_") not in acting}
-    assert checking == _preflight_report.AS_SITE
+    assert checking == preflight_report.AS_SITE
 
 
 def test_the_doctor_repeats_the_same_steps_for_each_stack():
     steps = load("roles/preflight/tasks/each_stack.yml")[0]["vars"]["__preflight_steps"]
-    assert tuple(steps) == _preflight_report.OF_EACH_STACK
+    assert tuple(steps) == preflight_report.OF_EACH_STACK
 
 
 def test_the_doctor_checks_every_role_that_can_reject_a_setting():
     roles = load("playbooks/site.yml")[0]["vars"]["preflight_roles"]
     needs = {role: str(load(f"roles/{role}/vars/main.yml")[f"{role}_needs"]) for role in roles}
     rejecting = [role for role, text in needs.items() if "refusals" in text]
-    assert tuple(rejecting) == _preflight_report.REJECTING
+    assert tuple(rejecting) == preflight_report.REJECTING
 
 
 def test_the_address_pool_is_checked_without_the_inventory():
@@ -112,10 +120,7 @@ def test_each_problem_is_reported_once(finding, nodes_out, count):
 def test_the_doctor_reports_the_warnings_and_errors_of_site_yml(tmp_path):
     """site.yml prints its warnings, and stops where it compares the stacks."""
     cluster = Cluster()
-    for facts in cluster.infos.values():
-        facts |= {"files": {}, "stacks": {}, "reserved": {}, "memory_bytes": 2**33}
-        facts |= {"python_libraries": {}, "commands": {"docker": True, "buildx": True, "nft": True}}
-        facts["os"] |= {"id": "debian", "version_id": "13", "package_manager": "apt", "like": []}
+    complete_facts(cluster)
     cluster.infos["m1"]["swarm"] |= {
         "address_pool": ["10.201.0.0/16"],
         "zeros": ["Raft.ElectionTick"],
@@ -223,3 +228,38 @@ def test_a_run_detects_an_exposed_loopback_port_and_build_context_secrets(tmp_pa
     report = json.loads((tmp_path / "artifacts/doctor.json").read_text())
     found = [one for one in report["findings"] if one["check"] == "port-exposed"]
     assert [(one["level"], one["where"]) for one in found] == [("error", "stack shop: service web")]
+
+
+@pytest.mark.extended
+def test_the_doctor_reports_rejections_by_their_checks_and_goes_on(tmp_path):
+    cluster, folder = Cluster(), tmp_path / "stacks/shop"
+    folder.mkdir(parents=True)
+    (folder / "compose.yml").write_text('services: {web: {image: "nginx:1", ports: ["8080:80"]}}')
+    complete_facts(cluster)
+    spec = {"Name": "shop_web", "Labels": {host.STACK_LABEL: "shop"}}
+    cluster.infos["m1"] |= {
+        "stacks": host.summarise_services([{"Spec": spec}]),
+        "ports": {},
+        "owners": {"shop": "other"},
+        "replacement": {"nodes": [{"name": "w3", "node_id": "id-w3"}], "lacks_images": True},
+    }
+    cluster.infos["w2"]["container_ports"] = [
+        {"port": 8080, "protocol": "tcp", "container": "old", "service": ""}
+    ]
+    hosts = {
+        name: {"ansible_host": ADDRESSES[name], "preflight_host": facts}
+        for name, facts in cluster.infos.items()
+    }
+    for name, checkup in cluster.checkups.items():
+        hosts[name]["swarm_checkup"] = checkup
+    hosts["m1"]["__swarm_status"] = cluster.status
+    given = {"stacks": ["shop"], "stacks_dir": str(folder.parent), "project_name": "mine"}
+    done = Stage(tmp_path, {}).play(load("playbooks/doctor.yml")[-1:], hosts=hosts, **given)
+    assert "RejectedError" not in done.output, done.output
+    assert done.output.count("this name belongs to") == 1, done.output
+    report = json.loads((tmp_path / "artifacts/doctor.json").read_text())
+    found = {(item["check"], item["where"]): item for item in report["findings"]}
+    assert ("port-taken", "w2") in found, done.output
+    for key in (("project-owner", "stack shop"), ("stack-recovery", "registry")):
+        assert found[key]["level"] == "warning"
+        assert found[key]["remedy"].endswith("site.yml stops at this check.")
