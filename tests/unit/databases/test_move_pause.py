@@ -26,7 +26,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.rollout.route_r
     RouteResult,
     State,
 )
-from ansible_collections.monsterstack.swarm.plugins.modules._database_handover import handed_over
+from ansible_collections.monsterstack.swarm.plugins.modules._database_move import handed_over
 from tests.unit.function_stand_ins import DEPLOY, WAIT
 from tests.unit.release.test_role import GOOD, JOB, STEP, released
 from tests.unit.stand_ins import OURS
@@ -180,10 +180,11 @@ RUNS_OF_A_MOVE = {
 def event(call):
     name, args = call["module"].rpartition(".")[2], call["args"]
     return {
-        "_stack_state": "stop" if args.get("state") == "stopped" else "start",
+        "_service_spread:stop": "stop",
+        "_service_spread:start": "start",
         "docker_swarm_service": "page" if args.get("name") == "shop-maintenance" else "",
         "_database_copy": "copy",
-        "_database_handover": "handover",
+        "_database_move:hand_over": "handover",
         "_database_writes": "writes",
         "_database_reopen": "reopen" if "services" in args else "page-off",
         "_stack_release": "rollback" if args.get("release") == 1 else "",
@@ -201,10 +202,11 @@ def test_a_run_returns_only_to_current_data(tmp_path, name):
     faults, old, code, expected = RUNS_OF_A_MOVE[name]
     quiet = (
         "_pgcluster",
-        "_stack_state",
-        "_database_handover",
+        "_service_spread:stop",
+        "_service_spread:start",
+        "_database_move:hand_over",
         "_database_reopen",
-        "_database_moved",
+        "_database_move:record",
     )
     answers = {name: [({}, {})] for name in quiet} | {
         "_database_copy": [({}, {"database": {}, "fingerprint": "17:a"})],
@@ -228,5 +230,5 @@ def test_a_run_returns_only_to_current_data(tmp_path, name):
     events = [one for one in map(event, done.calls) if one]
     checks = [] if old else ["copy"]  # a dry run, while the site is up
     assert (done.code, events) == (code, checks + expected.split()), done.output
-    order = done.order(DEPLOY, "docker_stack", "_stack_state")
+    order = done.order(DEPLOY, "docker_stack", "_service_spread:stop", "_service_spread:start")
     assert order[0] == DEPLOY, "the proxy starts before anything stops"

@@ -2,7 +2,6 @@
 
 import json
 import os
-from types import SimpleNamespace
 
 import pytest
 
@@ -61,8 +60,7 @@ class Swarm:
         self.objects[kind] = [one for one in self.objects[kind] if one["ID"] != name]
 
     def tear_down(self, keep=True):
-        params = {"stack": "shop", "alone": False, "timeout": 1, "keep": keep}
-        _stack_absent.remove_stack(SimpleNamespace(check_mode=False, params=params), self)
+        _stack_absent.remove_stack(self, False, stack="shop", keep=keep)
         return move_record.recorded("shop", self.objects["/configs"], {})
 
 
@@ -86,9 +84,9 @@ def test_a_new_node_gets_a_guest_projects_newest_backup_commands(tmp_path, monke
     monkeypatch.setattr(guest_commands, "FOLDER", str(tmp_path / "swarm-backup"))
     found = [guest_commands.Commands("blog", text, time) for text, time in (("b", 9), ("a", 5))]
     (newest,) = guest_commands.newest(found)
-    changes = [_guest_commands.write(newest, dry) for dry in (True, False, False)]
+    changes = [_guest_commands.write(dry, found=[newest]).changed for dry in (True, False, False)]
     assert changes == [True, True, False]
-    assert _guest_commands.read("blog") == found[0]
+    assert _guest_commands.read(stacks=["blog"]).commands == [found[0]]
     assert os.stat(guest_commands.path_of("blog")).st_mode & 0o777 == 0o600
 
 
@@ -174,10 +172,11 @@ def test_apply_removes_the_maintenance_page_of_an_interrupted_move(tmp_path, mon
     staged(
         monkeypatch,
         {"move_pages": move_record.stacks_with_page([page])},
-        monsterstack__swarm___database_moved={},
+        monsterstack__swarm___database_move={},
         monsterstack__swarm___database_reopen={},
     )
     done = recordings.release(tmp_path, recordings.AS_SITE, compared=recordings.UNCHANGED)
     assert done.code == 0, done.output
-    assert [call["args"] for call in done.of("_database_reopen")] == [{"stack": "shop"}]
+    reopened = [call["args"] for call in done.of("_database_reopen")]
+    assert reopened == [{"call": "reopen", "stack": "shop"}]
     assert not done.deployments

@@ -14,6 +14,7 @@ import yaml
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import recovery_record
 from tests.unit.folder_engine import FolderEngine
 from tests.unit.function_stand_ins import (
+    CLUSTER_PLAN,
     COMPARE,
     CREDENTIALS,
     DEPLOY,
@@ -40,9 +41,10 @@ NODE = {
 REDIRECTED = """
 from pathlib import Path
 from ..module_utils.backup import node_program
+from ..module_utils.engine.calls import OPTIONS
 node_program.PROGRAM = "{folder}/swarm-backup"
 node_program.STATE, node_program.LOCK = Path("{folder}/state"), Path("{folder}/lock")
-ENGINE_OPTIONS["docker_host"] = {{"type": "str", "default": "unix://{folder}/s"}}
+OPTIONS["docker_host"] = {{"type": "str", "default": "unix://{folder}/s"}}
 """
 PROGRAM = """#!{python}
 import json, pathlib, sys
@@ -179,17 +181,17 @@ class Server:
         plans = [({"stack": name}, {**PLAN, "compose": text}) for name, text in documents.items()]
         plans.append(({"stack": "postgres"}, PLAN))
         answers = {
-            "_cluster_plan": [({}, cluster)],
             "_stack_lock": [({}, {"others_worked": False, "secrets": [], "versions": {}})],
             "_image_info": [({}, {"images": [image]})],
             "stack_verdict": [({}, CONVERGED)],
             "_stack_release": plans,
             "_pgcluster": [({}, {"status": {"database_names": []}})],
         }
-        for name in ("_stack_secrets", "_text_files", "_volume_backup", "_private_file"):
+        for name in ("_stack_secrets", "_files", "_volume_backup"):
             answers[name] = [({}, {})]
         answers = {f"{OURS}.{name}": rows for name, rows in answers.items()}
         answers |= {
+            CLUSTER_PLAN: [({}, cluster)],
             VALIDATE: [({}, {})],
             WORK: [({}, {"work": {}})],
             CREDENTIALS: [({}, {"folder": str(self.folder), "kept": {}})],

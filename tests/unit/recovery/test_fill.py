@@ -156,5 +156,6 @@ def test_a_volume_that_another_stack_has_restored_since_the_plan_stays(tmp_path,
     engine.get = lambda path, get=engine.get, **_query: get(path)
     engine.post("", {"Name": "data", "CreatedAt": "2027-01-01T00:00:00Z"})
     (tmp_path / "volumes/data/restored.json").write_text(json.dumps({"source": "x", "time": 5}))
-    monkeypatch.setattr(_volume_restore, "stage", lambda *_args: pytest.fail("it was fetched"))
-    _volume_restore.fill(engine, {"name": "data", "restored": 0}, tmp_path)
+    monkeypatch.setattr(_volume_restore, "stage_volume", lambda *_: pytest.fail("it was fetched"))
+    wanted = _volume_restore.Wanted("data", "first", "data.before", restored=0)
+    _volume_restore.fill_volume(engine, wanted, "", None)

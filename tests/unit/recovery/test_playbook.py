@@ -7,7 +7,7 @@ from dataclasses import asdict
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import recovery_record
-from tests.unit.function_stand_ins import COMPARE, RECORD
+from tests.unit.function_stand_ins import CLUSTER_PLAN, COMPARE, RECORD
 from tests.unit.mock_engine import engine
 from tests.unit.recovery.project import DIGEST, git
 from tests.unit.recovery.server import Server, snapshot, steps
@@ -58,7 +58,7 @@ def test_each_stack_gets_its_data_before_its_release_and_production_before_stagi
     assert set(steps(done)[:2]) == {"postgres", "edge"}
     later = [step for step in steps(done)[2:] if step != "edge"]
     assert later == ["shop-friday", "shop", "staging-friday", "staging", "loose-friday"]
-    assert len(done.of("_cluster_plan")) == 3, "one for each further run"
+    assert len(done.of(CLUSTER_PLAN)) == 3, "one for each further run"
     assert (server.data("shop_data") / "snapshot").read_text() == "shop-friday"
     volumes = {volume["Name"] for volume in server.disk.get("/volumes")["Volumes"]}
     copy = "shop.container-data.loose-fr"

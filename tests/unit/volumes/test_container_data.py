@@ -9,12 +9,11 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.monsterstack.swarm.plugins.action._container_data import (
-    SPEC,
-    ActionModule,
-    is_selected,
-)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison import observing
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.signatures import (
+    decode,
+    invoke,
+)
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import (
     container_data as checks,
 )
@@ -31,6 +30,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.contain
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes.container_writes import (
     ScanError,
 )
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.calls.container_data import (
+    Selection,
+    count,
+)
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.output import printing
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight import (
     container_choice,
@@ -40,6 +43,7 @@ from ansible_collections.monsterstack.swarm.plugins.plugin_utils.preflight.conta
     Mode,
 )
 from tests.unit.playing import PROJECT, ansible_playbook
+from tests.unit.stand_ins import CONTROLLER
 
 DATABASE = Written("/app/db", "/app", 1, 4096, "SQLite", among_sources=True)
 UPLOADS = Written("/app/media", "/app/media", 30, 1_200_000)
@@ -372,11 +376,10 @@ def changes(managers=("m1",), purge=False, **spec):
 )
 def test_the_options_select_the_tasks(run, options, selected):
     data = run.data(facts(constraints=["node.labels.disk == ssd", "node.role == worker"]))
-    args = {name: option.get("default") for name, option in SPEC.items()} | options
-    assert is_selected(data.tasks[0], args, data.facts) == selected
+    assert decode(Selection, options).includes(data.tasks[0], data.facts) == selected
 
 
-ACTION = "monsterstack.swarm._container_data"
+PROTECT = "container_data.protect"
 SHOP = {"__stack": "shop", "stack_name": "shop", "stack_saves_data": False}
 DRAINED = {"specs": [{"hostname": "w1", "availability": "drain"}]}
 RELABELLED = {"specs": [{"hostname": "w1", "labels": {"disk": "hdd"}}]}
@@ -419,7 +422,8 @@ COMMANDS = [
 def task_in(file):
     entries = yaml.safe_load((PROJECT / file).read_text())
     inner = [task for one in entries for key in ("pre_tasks", "tasks") for task in one.get(key, ())]
-    return next(task for task in reversed([*entries, *inner]) if ACTION in task)
+    tasks = reversed([*entries, *inner])
+    return next(task for task in tasks if task.get(CONTROLLER, {}).get("call") == PROTECT)
 
 
 def test_each_command_is_rejected_or_saves_a_copy_without_any_setting(tmp_path):
@@ -451,20 +455,19 @@ def test_each_command_is_rejected_or_saves_a_copy_without_any_setting(tmp_path):
     assert f"ignored={expected.count('error')}" in done.stdout
 
 
-@pytest.mark.parametrize(("stack", "count"), [("shop", 1), ("blog", 0)])
-def test_the_tasks_with_data_are_counted_without_a_rejection(run, stack, count):
-    args = {name: option.get("default") for name, option in SPEC.items()}
-    variables = {
+@pytest.mark.parametrize(("stack", "tasks"), [("shop", 1), ("blog", 0)])
+def test_the_tasks_with_data_are_counted_without_a_rejection(run, stack, tasks):
+    run.variables = {
         "groups": {"workers": ["w1"]},
         "hostvars": {"w1": {"preflight_host": facts()["w1"]}},
     }
-    result = ActionModule.work(run, args | {"stack": stack, "mode": "count"}, variables)
-    assert result == {"changed": False, "tasks": count}
+    result = invoke(count, {"controller": lambda: run}, {"stack": stack})
+    assert result == {"changed": False, "tasks": tasks}
 
 
 def test_result_json_has_the_findings(run):
     data, result = run.data(), RunResult("stop.yml", "")
-    result.take("_container_data", "m1", {}, data.protect(data.tasks))
+    result.take("_controller", "m1", {"call": PROTECT}, data.protect(data.tasks))
     assert result.document(1, False, [], [])["container_data"][1] == {
         "rule": "container-data",
         "level": "error",

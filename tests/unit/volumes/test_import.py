@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import node_program
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.signatures import decode
 from ansible_collections.monsterstack.swarm.plugins.module_utils.preflight import refusals
 from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import (
     import_source,
@@ -17,7 +18,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.volumes import 
 from ansible_collections.monsterstack.swarm.plugins.modules import _volume_import, _volume_restore
 from tests.unit.backup.test_archives import DECIDED, INFO
 from tests.unit.folder_engine import FolderEngine
-from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
+from tests.unit.function_stand_ins import CLUSTER_PLAN, CREDENTIALS, VALIDATE
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 from tests.unit.volumes.test_data import NFS, PINNED, W2, bound, cluster, file, one
 
@@ -114,6 +115,7 @@ def listing(folder):
 @pytest.fixture
 def engine(tmp_path, monkeypatch):
     monkeypatch.setattr(node_program, "STATE", tmp_path / "state")
+    monkeypatch.setattr(_volume_restore, "TAR_FOLDER", tmp_path / "docker")
     return FolderEngine(tmp_path / "docker")
 
 
@@ -126,14 +128,15 @@ def run_import(engine, source, body=None, local=False, meanwhile=lambda: None):
     """Do the playbook's steps, and return the names of the volumes."""
     target = imports.locate("s", "data", file(body=body), cluster(), {})
     contents = import_source.contents(source) if local else None
-    seen = _volume_import.inspect(engine, target, "" if local else str(source))
+    seen = _volume_import.inspect(engine, target=target, source="" if local else str(source)).seen
     request = imports.Request("s", "data", str(source), "now", aside=True, local=contents)
     for work in imports.plan(request, target, {"m1": seen}).hosts.get("m1", ()):
         meanwhile()
         if local:
             import_source.pack(source, contents.fingerprint, engine.root / "s_data.tar")
-        _volume_restore.stage(engine, work, engine.root)
-        _volume_restore.replace(engine, work)
+        wanted = decode(_volume_restore.Wanted, work)
+        _volume_restore.stage_volume(engine, wanted, "", None)
+        _volume_restore.replace_volume(engine, wanted)
         _volume_restore.remove_scratch(engine, "s_data")
     return sorted(path.name for path in engine.root.glob("volumes/*"))
 
@@ -191,6 +194,8 @@ def played(folder, engine, *options, exists=True, hosts=("m1",)):
     """Run the playbook with the real modules that copy data, all inside the test's folders."""
     stub = (PROJECT / "tests/unit/folder_engine.py").read_text() + (
         f"Engine = lambda *args, **more: FolderEngine({str(engine.root)!r})\n"
+        "from ..module_utils.engine import calls as dispatcher\n"
+        "dispatcher.Engine = Engine\n"
         "from ..module_utils.backup import node_program as backups\n"
         "backups.STATE, backups.LOCK = Engine().root / 'state', Engine().root / 'lock'\n"
     )
@@ -201,12 +206,12 @@ def played(folder, engine, *options, exists=True, hosts=("m1",)):
 
     answers = {
         "_host_info": INFO,
-        "_cluster_plan": {**DECIDED, "exists": exists},
         "_stack_lock": {"others_worked": False},
         "_volume_services": {},
     }
     stand_ins = {f"{OURS}.{name}": [({}, answer)] for name, answer in answers.items()}
     stand_ins |= {VALIDATE: [({}, {})], CREDENTIALS: [({}, {"folder": str(folder), "kept": {}})]}
+    stand_ins[CLUSTER_PLAN] = [({}, {**DECIDED, "exists": exists})]
     stage = Stage(
         folder,
         stand_ins,

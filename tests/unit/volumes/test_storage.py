@@ -119,6 +119,6 @@ def test_unresponsive_servers_are_probed_in_parallel(monkeypatch):
 
     monkeypatch.setattr(_volume_probe.folders, "try_nfs", dead)
     monkeypatch.setattr(_volume_probe.folders, "why_unmounted", dead)
-    wanted = [{"place": name, "options": {}, "read_only": False} for name in "ab"]
-    wanted.append({"place": "c", "path": "/mnt/shared/c", "read_only": False})
+    wanted = [_volume_probe.WriteTest(name, read_only=False) for name in "ab"]
+    wanted.append(_volume_probe.WriteTest("c", read_only=False, path="/mnt/shared/c"))
     assert _volume_probe.try_writes(wanted) == ("no response", dict.fromkeys("abc", "no response"))
