@@ -55,7 +55,7 @@ else:
     root = pathlib.Path(sys.argv[3], "root")
     root.mkdir()
     (root / "snapshot").write_text(sys.argv[2])
-    call = {{"module": ".fetch", "args": {{"name": sys.argv[2]}}, "row": ""}}
+    call = {{"module": "monsterstack.swarm.fetch", "args": {{"name": sys.argv[2]}}, "row": ""}}
     with (folder / "stage/stand_ins/calls").open("a") as calls:
         print(json.dumps(call), file=calls)
     print(root)
