@@ -63,10 +63,12 @@ validation.check = lambda context, request: validation.Outcome(
     CLUSTER_PLAN: (
         PREFLIGHT,
         """
+from dataclasses import asdict
+
 from ..plugin_utils.calls import cluster_plan
 
 cluster_plan.decide = lambda _controller, values, managers, workers, wishes, _folder="": answer(
-    dict(managers=managers, workers=workers, **vars(wishes)), host=values["inventory_hostname"]
+    dict(managers=managers, workers=workers, **asdict(wishes)), host=values["inventory_hostname"]
 ) | dict(changed=False)""",
     ),
     CREDENTIALS: (
