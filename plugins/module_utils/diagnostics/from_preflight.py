@@ -19,9 +19,21 @@ def _subject(finding: Finding) -> Subject | None:
     return check.subject if check else None
 
 
+def as_stop(finding: Finding) -> Finding:
+    """Return the warning for an error that affects only the next site.yml."""
+    return replace(finding, level=Level.WARNING, remedy=f"{finding.remedy} {STOPS}".strip())
+
+
 def without_own(findings: Iterable[Finding]) -> list[Finding]:
-    """Return the findings without those of checks that the doctor makes more closely itself."""
-    return [one for one in findings if _subject(one) is not Subject.CLUSTER]
+    """Return the findings without those of checks that the doctor makes more closely itself.
+
+    Those at which site.yml stops remain, because the doctor's checks do not cover them.
+    """
+    return [
+        finding
+        for finding in findings
+        if _subject(finding) is not Subject.CLUSTER or finding.remedy.endswith(STOPS)
+    ]
 
 
 def added(preflight: Iterable[Finding], said: Sequence[Finding], nodes_out: bool) -> list[Finding]:
@@ -40,7 +52,7 @@ def added(preflight: Iterable[Finding], said: Sequence[Finding], nodes_out: bool
         if repeats or follows or one.level == Level.NOTICE:
             continue
         if one.level == Level.ERROR and _subject(one) is not Subject.HOSTS:
-            found.append(replace(one, level=Level.WARNING, remedy=f"{one.remedy} {STOPS}".strip()))
+            found.append(as_stop(one))
         else:
             found.append(one)
     return found

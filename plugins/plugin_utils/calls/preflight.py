@@ -76,8 +76,7 @@ def _store_values(preflight: Preflight) -> None:
 
     values = preflight.context.values
     if env_files.serve(preflight.controller, values.templar, values.raw).ends_run:
-        said = rejections("command-line", ["--deploy has released nothing."])
-        raise preflight.rejection(said)
+        preflight.reject("command-line", ["--deploy has released nothing."])
 
 
 def _find_sleeping(preflight: Preflight) -> None:
@@ -141,7 +140,7 @@ def _assign_groups(preflight: Preflight) -> None:
     if is_stopped and not _continues_move(context):
         text = f"The stack {run.stack} is stopped. Start it first: "
         text += f"ansible-playbook playbooks/start.yml -e stack={run.stack}"
-        raise preflight.rejection(rejections("stack-stopped", [text]))
+        preflight.reject("stack-stopped", [text])
     if flag(values, "preflight_lint") and not hosts.plan["exists"]:
         return  # without a cluster the lint needs no manager, only the inventory
     work = values["preflight_work"]
@@ -207,7 +206,7 @@ def _new_hosts(preflight: Preflight) -> list[str]:
     except certificates.CertificateError as problem:
         remedy = "Give each certificate with its own key, and one for the host of every route."
         found = [error("edge_certificates", str(problem), remedy)]
-        raise preflight.rejection(rejections("edge-certificates", found)) from None
+        preflight.reject("edge-certificates", found)
     return names.missing
 
 

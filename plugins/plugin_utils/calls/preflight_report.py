@@ -11,7 +11,7 @@ from ansible.errors import AnsibleError
 
 from ...module_utils.comparison import waiting
 from ...module_utils.diagnostics import newer_images
-from ...module_utils.diagnostics.from_preflight import PLAN
+from ...module_utils.diagnostics.from_preflight import PLAN, as_stop
 from ...module_utils.images import build_contexts
 from ...module_utils.images.resolution import changed_sources
 from ...module_utils.lint import public_ports
@@ -63,6 +63,11 @@ class Survey(checks.Preflight):
     images: list[newer_images.KeptImage] = field(default_factory=list)
     debug_pages: dict[str, bool] = field(default_factory=dict)
     unusable: set[str] = field(default_factory=set)  # stacks that fail the check of the inventory
+
+    def reject(self, check: str, reasons: Iterable[Finding | str]) -> None:
+        for reason in reasons:
+            finding = error("preflight", reason, "") if isinstance(reason, str) else reason
+            self.findings.append(as_stop(replace(finding, rule=finding.rule or check)))
 
     def validate(self, request: validation.Request, rejects: bool = True) -> validation.Outcome:
         del rejects

@@ -5,7 +5,7 @@
 import datetime
 import os
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -76,44 +76,44 @@ class Preflight:
         context = self.context
         return {"__run": as_variable(context.run), "__cluster": as_variable(context.cluster)}
 
-    def rejection(self, lines: list[str]) -> RejectedError:
-        """Print the lines, and return the exception to raise."""
-        return RejectedError(printing.refuse(self.controller, lines))
+    def reject(self, check: str, reasons: Iterable[Finding | str]) -> None:
+        """Print the reasons, and raise RejectedError. The doctor collects them and goes on."""
+        raise RejectedError(printing.refuse(self.controller, rejections(check, reasons)))
 
     def protect(self, check: str, findings: list[Finding]) -> None:
         """Reject the run for these findings, unless `skip_checks` names their check."""
         values = self.context.values
         if findings and check not in skip_checks(values.templar, values.raw):
-            raise self.rejection(rejections(check, findings))
+            self.reject(check, findings)
         self.warnings += [f"{finding.where}: {finding.problem}" for finding in findings]
 
     def validate(self, request: validation.Request, rejects: bool = True) -> validation.Outcome:
         outcome = validation.check(self.context, request)
         if rejects and outcome.errors:
-            raise self.rejection(rejections("inventory-variables", outcome.errors))
+            self.reject("inventory-variables", outcome.errors)
         self.warnings += map(as_typed, outcome.warnings)
         if self.context.run.force:
             if protecting := [finding for finding in outcome.errors if finding.rule in PROTECTING]:
-                raise self.rejection([finding.with_rule() for finding in protecting])
+                self.reject("inventory-variables", protecting)
             self.warnings += [finding.with_rule() for finding in outcome.errors]
         return outcome
 
     def report_credentials(self, found: dict[str, Any], rejects: bool) -> None:
         """Reject the run for the plan's errors, or move its warnings to the task's result."""
         if rejects and found["errors"]:
-            raise self.rejection(rejections("credentials", found["errors"]))
+            self.reject("credentials", found["errors"])
         self.warnings += map(as_typed, found.pop("warnings"))
 
 
 def resolve_inputs(preflight: Preflight) -> None:
     stacks, unanswered = env_choice.settled(preflight.controller.display, preflight.context)
     if unanswered:
-        raise preflight.rejection(rejections("stack-files", unanswered))
+        preflight.reject("stack-files", unanswered)
     stack_inputs.announce(preflight.controller.display, stacks)
     preflight.register(preflight_inputs={"stacks": stacks})
     # A release knows the running commit by now, and has built nothing yet.
     if stale := stale_clone.check(preflight.controller.display, preflight.context):
-        raise preflight.rejection(rejections(stale_clone.CHECK, stale))
+        preflight.reject(stale_clone.CHECK, stale)
 
 
 def check_inventory(preflight: Preflight) -> None:
@@ -226,7 +226,7 @@ def check_hosts(preflight: Preflight) -> None:
     try:
         import_choice.ask(preflight.controller.display, context)
     except CancelledError as cancelled:
-        raise preflight.rejection(rejections(NOT_IMPORTED, [str(cancelled)])) from None
+        preflight.reject(NOT_IMPORTED, [str(cancelled)])
     preflight.ended = flag(values, "preflight_restore")  # a backup brings its own plan
 
 
@@ -241,14 +241,14 @@ def _starts_from_record(context: Context) -> bool:
 def _protect_projects(preflight: Preflight) -> None:
     found = Projects(preflight.context).findings()
     if errors := [finding for finding in found if finding.level == Level.ERROR]:
-        raise preflight.rejection(rejections("project-owner", errors))
+        preflight.reject("project-owner", errors)
     preflight.warnings += [finding.with_rule() for finding in found]
 
 
 def _protect_recovery(preflight: Preflight) -> None:
     found = [*recoveries.findings(preflight.context), *replacements.findings(preflight.context)]
     if errors := [finding for finding in found if finding.level == Level.ERROR]:
-        raise preflight.rejection(rejections(recoveries.CHECK, errors))
+        preflight.reject(recoveries.CHECK, errors)
     preflight.warnings += map(str, found)
 
 
@@ -360,8 +360,7 @@ def _protect_secrets(preflight: Preflight) -> None:
     text = f"without its {FILE}, it is not known which secrets of {stack} exist only in Swarm."
     if flag(context.values, "swarm"):
         remedy = "Nothing was changed. Correct the file, or keep the swarm."
-        lines = rejections("stack-files", [f"swarm: {text} {remedy}"])
-        raise preflight.rejection(lines)
+        preflight.reject("stack-files", [f"swarm: {text} {remedy}"])
     remedy = "They all stay. Correct the file and run this again to remove them."
     preflight.warnings.append(f"secrets: {text} {remedy}")
 
@@ -383,7 +382,7 @@ def check_protections(preflight: Preflight) -> None:
     protections = Protections(preflight.controller.loader, preflight.context)
     found = protections.findings()
     if errors := [finding for finding in found if finding.level == Level.ERROR]:
-        raise preflight.rejection(rejections("older-checkout", errors))
+        preflight.reject("older-checkout", errors)
     preflight.warnings += [f"{finding.where}: {finding.problem}." for finding in found]
     protections.save()
 
