@@ -13,13 +13,13 @@ from tests.volume_backup.database_node import UNPRIVILEGED, Container, programs
 from tests.volume_backup.ways import VOLUME, Engine, _volume_restore, node_program
 
 HOME = "/var/lib/postgresql"
-WANTED = {
-    "name": VOLUME,
-    "source": "PostgreSQL 18",
-    "aside": "shop_db.before",
-    "upgrade": {"image": "postgres:18", "target": HOME, "data": f"{HOME}/18"},
-    "old": {"folder": "", "version": "17"},
-}
+WANTED = _volume_restore.Wanted(
+    name=VOLUME,
+    source="PostgreSQL 18",
+    aside="shop_db.before",
+    upgrade={"image": "postgres:18", "target": HOME, "data": f"{HOME}/18"},
+    old={"folder": "", "version": "17"},
+)
 OLD = {"PG_VERSION": "17\n", "rows": "old"}
 
 
@@ -42,10 +42,10 @@ class Upgrade:
         self.staged.mkdir()
 
     def replace(self):
-        _volume_restore.replace(self.engine, WANTED)
+        _volume_restore.replace_volume(self.engine, WANTED)
 
     def take_back(self):
-        _volume_restore.take_back(self.engine, WANTED)
+        _volume_restore.take_back_volume(self.engine, WANTED)
         return _volume_restore.has_old_data(self.engine, WANTED)
 
     def assert_as_before(self):
@@ -95,7 +95,7 @@ def test_the_old_data_returns_after_an_interruption_at_any_step(tmp_path, monkey
         (upgrade.staged / "18/postgresql.auto.conf").touch()
         with interrupted(step) as left:
             upgrade.replace()
-            _volume_restore.take_back(upgrade.engine, WANTED)
+            _volume_restore.take_back_volume(upgrade.engine, WANTED)
         assert upgrade.take_back(), step
         upgrade.assert_as_before()
         if left:
@@ -156,4 +156,4 @@ def test_only_a_server_without_a_write_is_taken_back(
         upgrade.assert_as_before()
     else:
         assert (upgrade.data / "18/PG_VERSION").exists()
-        assert WANTED["aside"] in upgrade.engine.volumes
+        assert WANTED.aside in upgrade.engine.volumes

@@ -3,6 +3,7 @@
 import shlex
 import shutil
 import sys
+from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
 from types import SimpleNamespace
@@ -17,9 +18,14 @@ from tests.volume_backup.node import PROGRAM, STACK
 
 VOLUME = "shop_db"
 
-# These tests' environment has no Ansible, which only the modules' `main` uses.
+# These tests' environment has no Ansible, which only the modules' dispatcher uses.
 with pytest.MonkeyPatch.context() as _patch:
-    _patch.setitem(sys.modules, "ansible.module_utils.basic", SimpleNamespace(AnsibleModule=None))
+    for _name, _stub in {
+        "basic": SimpleNamespace(AnsibleModule=object),
+        "common.parameters": SimpleNamespace(DEFAULT_TYPE_VALIDATORS=None),
+        "secrets": SimpleNamespace(register_secrets=None),
+    }.items():
+        _patch.setitem(sys.modules, f"ansible.module_utils.{_name}", _stub)
     _volume_file, _volume_restore = (
         import_module(f"ansible_collections.monsterstack.swarm.plugins.modules.{name}")
         for name in ("_volume_file", "_volume_restore")
@@ -76,7 +82,7 @@ class Ways:
         self.target, self.engine = target, Engine(folder / "volumes", target)
         self.choice = {"snapshot": snapshot, "from_cluster": ""}
         self.data = Path(self.engine.post("", {"Name": VOLUME})["Mountpoint"])
-        self.wanted = {"name": VOLUME, "source": snapshot, "aside": "aside", "file": ""}
+        self.wanted = _volume_restore.Wanted(name=VOLUME, source=snapshot, aside="aside")
         program = folder / "swarm-backup"
         program.write_text(f'#!/bin/sh\nexec {shlex.join([sys.executable, str(PROGRAM)])} "$@"')
         program.chmod(0o755)
@@ -88,19 +94,19 @@ class Ways:
         monkeypatch.chdir(folder)
 
     def restore(self):
-        _volume_restore.stage(self.engine, self.wanted, Path())
-        _volume_restore.replace(self.engine, self.wanted)
+        _volume_restore.stage_volume(self.engine, self.wanted, program="", passwords=None)
+        _volume_restore.replace_volume(self.engine, self.wanted)
         return self.data
 
     def fill(self):
         """`recover` and `node replace` restore a volume in this way."""
-        _volume_restore.fill(self.engine, {**self.wanted, "restored": None}, Path())
+        _volume_restore.fill_volume(self.engine, self.wanted, program="", passwords=None)
         return self.data
 
     def load(self):
-        wanted = {**self.wanted, "is_copy": True}
-        _volume_restore.stage(self.engine, wanted, Path(), zipped_program())
-        _volume_restore.replace(self.engine, wanted)
+        wanted = replace(self.wanted, is_copy=True)
+        _volume_restore.stage_volume(self.engine, wanted, zipped_program(), passwords=None)
+        _volume_restore.replace_volume(self.engine, wanted)
         return self.data
 
     def download(self, name):
@@ -112,7 +118,6 @@ class Ways:
         return Backups(cluster, self.choice, "").download(name)
 
     def restore_file(self, path):
-        params = {"stack": "shop", "path": path, "service": "", "choice": self.choice}
-        file = _volume_file.locate(self.engine, params)["file"]
-        _volume_file.restore(self.engine, {**params, "file": file}, dry=False)
+        file = _volume_file.locate(self.engine, stack="shop", path=path, choice=self.choice).file
+        _volume_file.restore(self.engine, check_mode=False, stack="shop", path=path, file=file)
         return self.data / Path(path).relative_to(self.target)

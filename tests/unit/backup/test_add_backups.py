@@ -12,7 +12,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.backup import r
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup import setup as backup_setup
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.backup.setup import KEYS, Settings
 from tests.unit.backup.test_archives import DECIDED, INFO
-from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
+from tests.unit.function_stand_ins import CLUSTER_PLAN, CREDENTIALS, VALIDATE
 from tests.unit.playing import PROJECT, ansible_playbook
 from tests.unit.stand_ins import OURS, Stage
 
@@ -151,14 +151,14 @@ def staged(folder):
     second = {"step": "main", "host": "w1"}
     answers = {
         "_host_info": [({}, {**INFO, "backups": None})],
-        "_cluster_plan": [({}, DECIDED)],
         "_stack_lock": [({}, {"others_worked": False})],
-        "_credentials_export": [({}, {})],
+        "_controller:credentials_export.store": [({}, {})],
         "_volume_backup": [(second, {"failed": True, "msg": "no route"}), ({}, {"report": []})],
     }
     stand_ins = {f"{OURS}.{name}": rows for name, rows in answers.items()}
     stand_ins |= {
         VALIDATE: [({}, {})],
+        CLUSTER_PLAN: [({}, DECIDED)],
         CREDENTIALS: [({}, {"folder": str(folder / "credentials"), "kept": {}})],
     }
     stage = Stage(folder, stand_ins)
@@ -182,7 +182,7 @@ def test_a_failed_node_undoes_the_setup_and_later_runs_share_one_password(tmp_pa
     done = stage.play(*words, hosts=hosts)
     removed = {one["host"] for one in done.calls if one["args"].get("step") == "remove"}
     assert (done.code, removed, vault.exists()) == (2, set(hosts), False), done.output
-    assert not done.of("_credentials_export")
+    assert not done.of("_controller:credentials_export.store")
     texts = set()
     for _run in range(2):
         done = stage.play(*words, "-vvv", hosts=hosts)

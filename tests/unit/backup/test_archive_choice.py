@@ -2,7 +2,7 @@
 
 import pytest
 
-from ansible_collections.monsterstack.swarm.plugins.action import _sealed_archive
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.calls import archive
 
 
 @pytest.mark.parametrize(
@@ -13,6 +13,6 @@ from ansible_collections.monsterstack.swarm.plugins.action import _sealed_archiv
 def test_without_a_name_the_archives_are_listed(files, listed, tmp_path):
     for name in files:
         (tmp_path / name).touch()
-    with pytest.raises(_sealed_archive.ArchiveError, match="-e archive=") as refusal:
-        _sealed_archive._refuse_others([], tmp_path)
+    with pytest.raises(archive.ArchiveError, match="-e archive=") as refusal:
+        archive._refuse_others([], tmp_path)
     assert str(refusal.value).endswith(f": {listed}")

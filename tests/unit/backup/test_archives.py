@@ -13,9 +13,11 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host imp
     summarise_services,
 )
 from tests.unit.backup.test_archive_plan import DATA, mounting
-from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
-from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage
+from tests.unit.function_stand_ins import CLUSTER_PLAN, CREDENTIALS, VALIDATE
+from tests.unit.stand_ins import CONTROLLER, OURS, PROJECT, Answers, Played, Stage
 
+BACKUP_PLAN, UNSEAL = "_controller:archive_plan.backup", "_controller:archive.unpack"
+NODES, TWINS = "_swarm:update_nodes", "_swarm:remove_stale_nodes"
 HOSTS = {name: {"ansible_host": f"192.0.2.{at}"} for at, name in enumerate(("m1", "m2", "w1"), 1)}
 INFO: dict[str, Any] = {
     "engine": {"installed": True, "running": True},
@@ -71,16 +73,16 @@ class Backup:
         given: Answers = {
             f"{OURS}._host_info": [({}, INFO)],
             VALIDATE: [({}, {})],
-            f"{OURS}._cluster_plan": [({}, {**DECIDED, **answers.get("decided", {})})],
+            CLUSTER_PLAN: [({}, {**DECIDED, **answers.get("decided", {})})],
             CREDENTIALS: [({}, {"folder": str(credentials), "kept": {}})],
             f"{OURS}._stack_lock": [({}, {"others_worked": False})],
-            f"{OURS}._backup_plan": [({}, PLANNED)],
+            f"{OURS}.{BACKUP_PLAN}": [({}, PLANNED)],
             f"{OURS}._node_archive": [
-                ({"state": "looked"}, looked),
-                ({"state": "packed", "swarm": True}, answers.get("state", {"swarm": STATE})),
-                ({"state": "packed"}, answers.get("volumes", {"volumes": [VOLUME]})),
+                ({"call": "measure"}, looked),
+                ({"call": "pack", "swarm": True}, answers.get("state", {"swarm": STATE})),
+                ({"call": "pack"}, answers.get("volumes", {"volumes": [VOLUME]})),
             ],
-            f"{OURS}._swarm_settings": [
+            f"{OURS}._swarm:update_settings": [
                 ({"autolock": False}, {}),
                 ({"autolock": True}, answers.get("locked", {})),
             ],
@@ -99,12 +101,12 @@ class Backup:
         """What was done on hosts once the plan was made."""
         found: list[str] = []
         for call in self.done.calls:
-            args, name = call["args"], call["module"].rpartition(".")[2]
-            if name == "_backup_plan":
+            args, name = call["args"], call["module"].removeprefix(f"{OURS}.")
+            if name == BACKUP_PLAN:
                 found = []
             elif name == "_stack_lock":
                 found.append(args["state"])
-            elif name == "_swarm_settings":
+            elif name == "_swarm:update_settings":
                 found.append(f"autolock {args['autolock']}")
             elif name == "_node_archive":
                 found.append("state" if args.get("swarm") else "volumes")
@@ -189,13 +191,11 @@ def recovered(folder: Path, *options: str) -> Played:
     alone = [{"id": "id", "leader": True, "reachability": "reachable"}]
     answers: Answers = {
         f"{OURS}._host_info": [({}, {**INFO, "swarm": {**INFO["swarm"], "nodes": alone}})],
-        f"{OURS}._cluster_plan": [
-            ({"survivor": "m2"}, recovery),
-            ({}, {**DECIDED, "autolock": False}),
-        ],
+        f"{CONTROLLER}:cluster_plan.recover": [({"survivor": "m2"}, recovery)],
+        CLUSTER_PLAN: [({}, {**DECIDED, "autolock": False})],
         f"{OURS}._stack_lock": [({}, {"others_worked": False})],
-        f"{OURS}._swarm_nodes": [({}, {})],
-        f"{OURS}._swarm_twins": [({}, {"removed": [{"id": "old-m1"}]})],
+        f"{OURS}.{NODES}": [({}, {})],
+        f"{OURS}.{TWINS}": [({}, {"removed": [{"id": "old-m1"}]})],
         "community.docker.docker_swarm": [({}, {})],
     }
     hosts = {name: {"ansible_host": "192.0.2.1"} for name in ("m1", "m2", "m3")}
@@ -212,8 +212,8 @@ def test_quorum_recovery_makes_a_returned_manager_leave_and_rejoin(tmp_path: Pat
     looks = [call["host"] for call in done.of("_host_info")]
     assert looks[3] == "m2", "after m1 has left"
     assert sorted(looks[4:]) == ["m1", "m2"], "who does not respond is left out"
-    working = done.order("docker_swarm", "_stack_lock", "_swarm_nodes", "_swarm_twins")
-    assert working == ["docker_swarm", "_stack_lock", "_swarm_nodes", "_swarm_twins", "_stack_lock"]
+    working = done.order("docker_swarm", "_stack_lock", NODES, TWINS)
+    assert working == ["docker_swarm", "_stack_lock", NODES, TWINS, "_stack_lock"]
     assert "The swarm A has a quorum again: m1, m2." in done.output
     assert "removed the dead entry old-m1" in done.output
 
@@ -222,15 +222,15 @@ def test_quorum_recovery_makes_a_returned_manager_leave_and_rejoin(tmp_path: Pat
 def test_a_dry_run_of_a_quorum_recovery_changes_nothing(tmp_path: Path) -> None:
     done = recovered(tmp_path, "--check")
     assert done.code == 0, done.output
-    assert done.order("docker_swarm", "_stack_lock", "_swarm_twins") == []
+    assert done.order("docker_swarm", "_stack_lock", TWINS) == []
 
 
 JOINING: Answers = {
     f"{OURS}._host_info": [({}, INFO)],
-    f"{OURS}._cluster_plan": [({}, {**DECIDED, "autolock": False})],
+    CLUSTER_PLAN: [({}, {**DECIDED, "autolock": False})],
     f"{OURS}._stack_lock": [({}, {"others_worked": False})],
-    f"{OURS}._swarm_nodes": [({}, {})],
-    f"{OURS}._swarm_twins": [({}, {"removed": []})],
+    f"{OURS}.{NODES}": [({}, {})],
+    f"{OURS}.{TWINS}": [({}, {"removed": []})],
 }
 
 
@@ -254,21 +254,20 @@ def test_a_resumed_restore_restores_volumes_and_keeps_the_swarm_state(tmp_path: 
     hosts = {name: {**one, **known} for name, one in HOSTS.items()}
     unpacked = tmp_path / "inventory/backups/mine/.restored"
     unpacked.mkdir(parents=True)
-    copies: Any = {f"{OURS}.{name}": [({}, {})] for name in ("_sealed_archive", "_node_archive")}
+    copies: Any = {f"{OURS}.{name}": [({}, {})] for name in (UNSEAL, "_node_archive")}
     done = Stage(tmp_path, {**JOINING, **copies}).play(plays, hosts=hosts)
     assert done.code == 0, done.output
-    (unsealed,) = done.of("_sealed_archive")
+    (unsealed,) = done.of(UNSEAL)
     assert unsealed["args"]["archives"] == ["/srv/shop.cluster"]
     put = {call["host"]: call["args"] for call in done.of("_node_archive")}
     assert {name: args["volumes"] for name, args in put.items()} == {
         "m1": [], "m2": [], "w1": [volume],
     }  # fmt: skip
+    assert {args["call"] for args in put.values()} == {"unpack"}
     assert not any(args["swarm"] for args in put.values())
     assert not unpacked.exists()
-    working = done.order("_stack_lock", "_node_archive", "_swarm_nodes", "_swarm_twins")
-    assert list(dict.fromkeys(working)) == [
-        "_stack_lock", "_node_archive", "_swarm_nodes", "_swarm_twins",
-    ]  # fmt: skip
+    working = done.order("_stack_lock", "_node_archive", NODES, TWINS)
+    assert list(dict.fromkeys(working)) == ["_stack_lock", "_node_archive", NODES, TWINS]
     # Once for all hosts, before the first volume comes back.
     assert working[:2] == ["_stack_lock", "_node_archive"]
     lock = done.of("_stack_lock")[0]
@@ -277,7 +276,7 @@ def test_a_resumed_restore_restores_volumes_and_keeps_the_swarm_state(tmp_path: 
         "cluster",
         "taken",
     )
-    (nodes,) = done.of("_swarm_nodes")
+    (nodes,) = done.of(NODES)
     assert "shop.data" in str(nodes["args"]["nodes"])
 
 
@@ -310,4 +309,4 @@ def test_backup_all_copies_a_volume_that_only_the_cluster_knows(tmp_path, monkey
     monkeypatch.setitem(INFO, "stacks", summarise_services([mounting("db")]))
     done = Backup(tmp_path, "-e", f"stack=shop stacks_dir={folder.parent} only=volumes").done
     assert done.code == 0, done.output
-    assert done.of("_backup_plan")[0]["args"]["volumes"] == [DATA]
+    assert done.of(BACKUP_PLAN)[0]["args"]["volumes"] == [DATA]

@@ -42,7 +42,7 @@ def test_only_a_repository_elsewhere_limits_a_loss_to_an_hour(state, site, level
     assert [finding.level for finding in report.check_unprotected(hosts(), [])] == levels
     declined = report.check_unprotected(hosts(), [], is_declined=True)
     assert [finding.level for finding in declined] == ["notice"] * len(levels)
-    assert ("the last hour" in _volume_backup.prove(dry=False)["report"][-1]) == (not levels)
+    assert ("the last hour" in _volume_backup.prove(check_mode=False).report[-1]) == (not levels)
 
 
 def test_the_doctor_names_only_the_node_that_has_the_repository():

@@ -4,7 +4,6 @@ import os
 import shutil
 import stat
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
@@ -178,14 +177,14 @@ class Host:
 
     @property
     def wanted(self):
-        return {"name": str(self.path), "source": "a", "file": "", "aside": "aside", "create": None}
+        return volume_restore.Wanted(name=str(self.path), source="a", aside="aside")
 
     def stage(self):
-        volume_restore.stage(self.engine, self.wanted, Path("/nowhere"))
+        volume_restore.stage_volume(self.engine, self.wanted, program="", passwords=None)
 
     def restore(self):
         self.stage()
-        volume_restore.replace(self.engine, self.wanted)
+        volume_restore.replace_volume(self.engine, self.wanted)
 
 
 @pytest.fixture

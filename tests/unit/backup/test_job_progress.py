@@ -38,9 +38,11 @@ def test_the_step_of_a_job_that_holds_up_ours_is_shown_as_a_wait(file):
 
 
 @pytest.mark.parametrize(
-    ("function", "argument"), [("run_job", "backup"), ("back_up_stack", "shop")]
+    ("function", "arguments"),
+    [(_volume_backup.run, {"jobs": ["backup"]}), (_volume_backup.back_up_stack, {"stack": "shop"})],
+    ids=["a job", "a stack"],
 )
-def test_the_step_is_the_status_while_the_module_waits(file, monkeypatch, function, argument):
+def test_the_step_is_the_status_while_the_module_waits(file, monkeypatch, function, arguments):
     statuses, is_shown = [], threading.Event()
 
     def status(text):
@@ -57,5 +59,5 @@ def test_the_step_is_the_status_while_the_module_waits(file, monkeypatch, functi
     monkeypatch.setattr(job_progress.progress, "status", status)
     monkeypatch.setattr(_volume_backup.commands, "run", run)
     monkeypatch.setattr(_volume_backup.node_program, "CONFIG", file.parent)
-    getattr(_volume_backup, function)(argument, dry=False)
+    function(check_mode=False, **arguments)
     assert (STEP in statuses, statuses[-1]) == (True, "")

@@ -4,7 +4,8 @@ import itertools
 import os
 import struct
 import tarfile
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -31,7 +32,8 @@ from ansible_collections.monsterstack.swarm.plugins.modules import _node_archive
 from ansible_collections.monsterstack.swarm.plugins.modules._node_archive import (
     RESTORED,
     UNFINISHED,
-    Archiver,
+    Volume,
+    unpack_volume,
 )
 
 
@@ -89,11 +91,8 @@ def node(
     mountpoint: Path,
     labels: dict[str, str] | None = None,
     containers: Sequence[dict[str, Any]] = (),
-) -> Archiver:
-    made = Archiver.__new__(Archiver)
-    made.engine = Volumes(mountpoint, labels, containers)  # type: ignore[assignment]
-    made.module = SimpleNamespace(params={})
-    return made
+) -> Any:
+    return Volumes(mountpoint, labels, containers)
 
 
 @pytest.fixture
@@ -150,7 +149,7 @@ def test_a_restored_volume_has_its_extended_attributes_and_acls(
             os.setxattr(source / file, name, value)
     monkeypatch.setenv("SUDO_UID", str(os.getuid()))
     pack(source, tmp_path / "volume.tar")
-    assert node(target, {}).unpack_volume(ASIDE, tmp_path / "volume.tar")
+    assert unpack_volume(node(target, {}), ASIDE, tmp_path / "volume.tar", program="")
     for file, values in attributes.items():
         assert {name: os.getxattr(target / file, name) for name in values} == values
 
@@ -179,7 +178,7 @@ def test_a_file_that_shrinks_during_the_copy_is_padded_to_its_old_size(
 
 
 LABELS = {"x": "y", RESTORED: "a.cluster"}
-VOLUME = {"name": "shop_data", "labels": LABELS}
+VOLUME = Volume("shop_data", labels=LABELS)
 
 # Each row: what the volume holds, its labels when it is there already, whether it is written.
 TARGETS: dict[str, tuple[list[str], dict[str, str] | None, bool]] = {
@@ -202,10 +201,10 @@ def test_a_new_empty_or_half_written_volume_is_filled_and_labelled(
         (target / name).write_text("old")
     before = look(target)
     made = node(target, labels)
-    assert made.unpack_volume(VOLUME, tar) is written
+    assert unpack_volume(made, VOLUME, tar, program="") is written
     assert look(target) == (look(tmp_path / "source") if written else before)
     # A later run knows by it whose the data are.
-    assert made.engine.get("/volumes/shop_data")["Labels"] == LABELS
+    assert made.get("/volumes/shop_data")["Labels"] == LABELS
     if written:
         assert target.stat().st_mode & 0o777 == 0o711
 
@@ -216,7 +215,7 @@ def test_data_are_not_overwritten(labels: dict[str, str], tar: Path, tmp_path: P
     target.mkdir()
     (target / "data").write_text("precious")
     with pytest.raises(ArchiveError, match="With -e aside=true the data are moved"):
-        node(target, labels).unpack_volume(VOLUME, tar)
+        unpack_volume(node(target, labels), VOLUME, tar, program="")
     assert look(target)["data"][1] == "precious"
 
 
@@ -235,17 +234,17 @@ def test_a_volume_in_use_is_not_filled(tar: Path, tmp_path: Path) -> None:
     target = tmp_path / "_data"
     target.mkdir()
     with pytest.raises(ArchiveError, match="belongs to psql, shop_db"):
-        node(target, {}, [TASK, ALONE]).unpack_volume(VOLUME, tar)
+        unpack_volume(node(target, {}, [TASK, ALONE]), VOLUME, tar, program="")
     assert look(target) == {}
 
 
 def test_a_volume_that_was_restored_empty_is_left_to_its_service(tar, tmp_path):
     target = tmp_path / "_data"
     target.mkdir()
-    assert not node(target, LABELS, [TASK]).unpack_volume(VOLUME, tar)
+    assert not unpack_volume(node(target, LABELS, [TASK]), VOLUME, tar, program="")
     (target / UNFINISHED).mkdir()
     with pytest.raises(ArchiveError, match="belongs to shop_db"):
-        node(target, LABELS, [TASK]).unpack_volume(VOLUME, tar)
+        unpack_volume(node(target, LABELS, [TASK]), VOLUME, tar, program="")
 
 
 # Each row: what the volume holds, its labels, what is found.
@@ -258,7 +257,7 @@ FOUND: dict[str, tuple[list[str], dict[str, str], bool, str]] = {
 
 
 @pytest.mark.parametrize(("held", "labels", "data", "archive"), FOUND.values(), ids=FOUND)
-def test_found_reports_the_data_archive_and_users_of_a_volume(
+def test_find_reports_the_data_archive_and_users_of_a_volume(
     held: list[str], labels: dict[str, str], data: bool, archive: str, tmp_path: Path
 ) -> None:
     target = tmp_path / "_data"
@@ -267,13 +266,13 @@ def test_found_reports_the_data_archive_and_users_of_a_volume(
         (target / name).parent.mkdir(exist_ok=True)
         (target / name).write_text("old")
     looking = node(target, labels, [TASK, ALONE])
-    looking.volumes = [{"name": "shop_data"}, {"name": "not_here"}]
-    (volume,) = looking.found()["volumes"]
+    found: Any = _node_archive.find(looking, volumes=[Volume("shop_data"), Volume("not_here")])
+    (volume,) = found["volumes"]
     who = {"users": ["shop_db"], "containers": ["psql"], "unfinished": f"{UNFINISHED}/run" in held}
     assert volume == {"name": "shop_data", "data": data, "archive": archive, **who}
 
 
-ASIDE = {**VOLUME, "aside": "shop_data.before.a"}
+ASIDE = replace(VOLUME, aside="shop_data.before.a")
 
 
 def test_data_are_moved_aside_and_nothing_is_removed(tar: Path, tmp_path: Path) -> None:
@@ -284,15 +283,15 @@ def test_data_are_moved_aside_and_nothing_is_removed(tar: Path, tmp_path: Path) 
     before = look(target)
     made, used = (node(target, {RESTORED: "b.cluster"}, users) for users in ([], [TASK]))
     with pytest.raises(ArchiveError, match="belongs to shop_db"):
-        used.unpack_volume(ASIDE, tar)
+        unpack_volume(used, ASIDE, tar, program="")
     assert look(target) == before
-    assert made.unpack_volume(ASIDE, tar)
+    assert unpack_volume(made, ASIDE, tar, program="")
     kept = tmp_path / "shop_data.before.a"
     assert look(kept) == before
     assert kept.stat().st_mode & 0o777 == 0o700
     assert look(target) == look(tmp_path / "source")
     # Typed again: it is known by its label.
-    assert not made.unpack_volume(ASIDE, tar)
+    assert not unpack_volume(made, ASIDE, tar, program="")
     assert look(kept) == before
 
 
@@ -307,16 +306,16 @@ def test_a_stopped_container_blocks_a_restore_unless_it_is_a_swarm_task(
     (target / "data").write_text("precious")
     before = look(target)
     with pytest.raises(ArchiveError, match="belongs to psql: run this again"):
-        node(target, {}, [{**ALONE, "State": state}]).unpack_volume(ASIDE, tar)
+        unpack_volume(node(target, {}, [{**ALONE, "State": state}]), ASIDE, tar, program="")
     assert look(target) == before
     # Seen before anything is decided, so that ending it takes one refusal.
     looking = node(target, {}, [{**ALONE, "State": state}, {**TASK, "State": state}])
-    looking.volumes = [{"name": "shop_data"}]
-    (volume,) = looking.found()["volumes"]
+    found: Any = _node_archive.find(looking, volumes=[Volume("shop_data")])
+    (volume,) = found["volumes"]
     assert (volume["users"], volume["containers"]) == ([], ["psql"])
     assert not (tmp_path / "shop_data.before.a").exists()
     # Obeyed. What is left of a task that has ended goes: Swarm keeps it also of a service at 0.
-    assert node(target, {}, [{**TASK, "State": state}]).unpack_volume(ASIDE, tar)
+    assert unpack_volume(node(target, {}, [{**TASK, "State": state}]), ASIDE, tar, program="")
     assert look(tmp_path / "shop_data.before.a") == before
 
 
@@ -327,7 +326,7 @@ def test_data_that_was_moved_aside_is_not_overwritten(tar: Path, tmp_path: Path)
         (folder / "data").write_text(text)
     made = node(target, {})
     with pytest.raises(ArchiveError, match="nothing is overwritten"):
-        made.unpack_volume(ASIDE, tar)
+        unpack_volume(made, ASIDE, tar, program="")
     assert (look(target)["data"][1], look(kept)["data"][1]) == ("newer", "precious")
 
 
@@ -351,18 +350,17 @@ def test_the_state_of_a_swarm_is_not_overwritten(
     monkeypatch.setattr("signal.signal", lambda *_: None)
     (tmp_path / "swarm").mkdir()
     (tmp_path / "swarm/raft").write_text("newer")
-    one = Archiver.__new__(Archiver)
-    params = {"swarm": True, "swarm_file": "swarm.tar", "files": {"swarm.tar": str(tar)}}
-    one.module, one.volumes = SimpleNamespace(params=params), []
+    files = {"swarm.tar": str(tar)}
     info = {"DockerRootDir": str(tmp_path), "Swarm": swarm}
-    one.engine = SimpleNamespace(get=lambda _path: info)  # type: ignore[assignment]
+    engine: Any = SimpleNamespace(get=lambda _path: info)
     if put:
-        one.unpacked()
+        _node_archive.unpack(engine, False, local_dir="", swarm=True, files=files)
     else:
         with pytest.raises(ArchiveError, match="its state is not overwritten"):
-            one.unpacked()
+            _node_archive.unpack(engine, False, local_dir="", swarm=True, files=files)
     assert (tmp_path / "swarm/raft").exists() is not put
-    assert one.found()["swarm"] == ({"unfinished": True} if put else None)
+    found = _node_archive.find(engine, volumes=[])
+    assert found["swarm"] == ({"unfinished": True} if put else None)
 
 
 def test_the_engine_is_started_again_after_a_failed_copy(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -403,6 +401,16 @@ class Managers:
         return [manager(name, there) for name, there in self.reached.items()]
 
 
+def pack_state(engine: Any, without_quorum: bool, warn: Callable[[str], None] = pytest.fail) -> Any:
+    """Call `pack` for the swarm state. The copies go to `copies` in the engine's folder."""
+    module: Any = SimpleNamespace(warn=warn)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(_node_archive, "TRANSIT_FOLDER", engine.folder / "copies")
+        return _node_archive.pack(
+            engine, module, False, local_dir="", swarm=True, without_quorum=without_quorum
+        )
+
+
 # Each row: which managers answer when the engine is to be stopped, whether the plan took into
 # account that there is no quorum meanwhile, whether it is stopped.
 ASKED: dict[str, tuple[dict[str, bool], bool, bool]] = {
@@ -426,15 +434,12 @@ def test_the_quorum_is_checked_again_before_the_engine_is_stopped(
     monkeypatch.setattr(downtime, "wait_for_engine", lambda _engine: None)
     monkeypatch.setattr("signal.signal", lambda *_: None)
     (tmp_path / "swarm").mkdir()
-    one = Archiver.__new__(Archiver)
-    one.module = SimpleNamespace(params={"swarm": True, "without_quorum": planned})
-    one.engine = Managers(tmp_path, reached)  # type: ignore[assignment]
-    one.folder, one.volumes = tmp_path / "copies", []
+    engine = Managers(tmp_path, reached)
     if stopped:
-        assert one.packed()["swarm"]["file"] == "swarm.tar"
+        assert pack_state(engine, without_quorum=planned)["swarm"]["file"] == "swarm.tar"
     else:
         with pytest.raises(ArchiveError, match="the engine is not stopped for the copy: m2 must"):
-            one.packed()
+            pack_state(engine, without_quorum=planned)
     assert said == (["stop", "start"] if stopped else [])
 
 
@@ -475,12 +480,11 @@ def test_a_manager_that_stays_down_after_the_copy_is_restarted_or_reported(
     monkeypatch.setattr(downtime, "systemctl", lambda *words: said.append(words[0]))
     monkeypatch.setattr("signal.signal", lambda *_: None)
     (tmp_path / "swarm").mkdir()
-    one = Archiver.__new__(Archiver)
-    params = {"swarm": True, "without_quorum": False}
-    one.module = SimpleNamespace(params=params, warn=warnings.append)
-    one.engine = Stuck(tmp_path, {"m1": True, "m2": True, "m3": True})  # type: ignore[assignment]
-    one.folder, one.volumes = tmp_path / "copies", []
-    assert one.packed()["swarm"]["file"] == "swarm.tar"
+    engine = Stuck(tmp_path, {"m1": True, "m2": True, "m3": True})
+    assert (
+        pack_state(engine, without_quorum=False, warn=warnings.append)["swarm"]["file"]
+        == "swarm.tar"
+    )
     assert said == ["stop", "start"] * starts
     assert ["does not list it as ready again" in text for text in warnings] == [True] * warned
 
@@ -499,12 +503,8 @@ def test_the_copies_are_deleted_when_the_backup_fails(
 
     monkeypatch.setattr(_node_archive, "wait_for_quorum", gone)
     (tmp_path / "swarm").mkdir()
-    one = Archiver.__new__(Archiver)
-    one.module = SimpleNamespace(params={"swarm": True, "without_quorum": True})
-    one.engine = Managers(tmp_path, {"m1": True, "m2": True})  # type: ignore[assignment]
-    one.folder, one.volumes = tmp_path / "copies", []
     with pytest.raises(ArchiveError, match="not one of the managers again"):
-        one.packed()
+        pack_state(Managers(tmp_path, {"m1": True, "m2": True}), without_quorum=True)
     assert list((tmp_path / "copies").iterdir()) == []
 
 

@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from tests.unit.backup.test_archives import DECIDED, INFO
-from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
+from tests.unit.function_stand_ins import CLUSTER_PLAN, CREDENTIALS, VALIDATE
 from tests.unit.playing import PROJECT
 from tests.unit.stand_ins import OURS, Stage, role
 
@@ -70,7 +70,7 @@ def test_a_node_without_a_repository_loses_its_timers_and_the_password(tmp_path)
     plays = role("volume_backup", volume_backup_host_info={"files": {f"{folder}/config.json": ""}})
     done = stage.play(plays, "--check", "-e", f"__volume_backup_folder={folder}")
     assert done.code == 0, done.output
-    assert [call["args"]["command"] for call in done.of("_volume_backup")] == ["stop"]
+    assert [call["args"]["call"] for call in done.of("_volume_backup")] == ["stop"]
     assert f"changed: [m1] => (item={folder})" in done.output
 
 
@@ -120,36 +120,27 @@ def restored(folder, staged):
     listed |= {"founded": 0, "active": {}}
     answers = {
         "_host_info": [({}, {**INFO, "hostname": "m1", "stacks": stacks})],
-        "_cluster_plan": [({}, DECIDED)],
         "_stack_lock": [({}, {"others_worked": False})],
         "_volume_backup_info": [({}, listed)],
-        "_database_password": [({"step": "described"}, {"volumes": "{}"})],
+        "_database_password": [({"call": "describe"}, {"volumes": "{}"})],
         "_volume_restore": [
-            ({"state": state}, staged if state == "staged" else {"volumes": {}})
-            for state in ("found", "staged", "replaced", "discarded")
+            ({"call": call}, staged if call == "stage" else {"volumes": {}})
+            for call in ("find", "stage", "replace", "discard")
         ],
         "_volume_services": [({}, {"changed": True, "services": volume["services"]})],
         "stack_verdict": [({"services": ["redis"]}, {"summary": "converged"})],
     }
     stand_ins = {f"{OURS}.{name}": rows for name, rows in answers.items()}
     stand_ins |= {VALIDATE: [({}, {})], CREDENTIALS: [({}, {"folder": str(folder), "kept": {}})]}
-    stage = Stage(folder, stand_ins)
+    stage = Stage(folder, {**stand_ins, CLUSTER_PLAN: [({}, DECIDED)]})
     done = stage.play("volume_restore.yml", hosts={"m1": {"ansible_host": "192.0.2.1"}})
-    return done, [call["args"]["state"] for call in done.calls if "state" in call["args"]]
+    steps = done.of("_stack_lock", "_volume_restore", "_volume_services")
+    return done, [call["args"].get("call") or call["args"]["state"] for call in steps]
 
 
 def test_services_stop_only_once_the_backup_is_on_their_node(tmp_path):
     done, order = restored(tmp_path / "good", {})
     assert done.code == 0, done.output
-    assert order == [
-        "taken",
-        "found",
-        "staged",
-        "stopped",
-        "replaced",
-        "discarded",
-        "started",
-        "released",
-    ]
+    assert order == ["taken", "find", "stage", "stop", "replace", "discard", "start", "released"]
     done, order = restored(tmp_path / "bad", {"failed": True, "msg": "wrong password"})
-    assert (done.code, order) == (2, ["taken", "found", "staged", "discarded"]), done.output
+    assert (done.code, order) == (2, ["taken", "find", "stage", "discard"]), done.output

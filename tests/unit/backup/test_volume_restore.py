@@ -197,13 +197,14 @@ class Engine:
         del self.volumes[path.rpartition("/")[2]]
 
 
-WANTED = {"name": "data", "source": "a.cluster", "file": "x", "aside": "aside", "create": None}
+WANTED = volume_restore.Wanted(name="data", source="a.cluster", file="x", aside="aside")
 
 
 @pytest.fixture(params=["local", "bound"])
 def staged(request, tmp_path, monkeypatch):
     """An engine, and the folder of a volume that has the file `now`; `then` is staged for it."""
     monkeypatch.setattr(node_program, "STATE", tmp_path / "state")
+    monkeypatch.setattr(volume_restore, "TAR_FOLDER", tmp_path)
     engine, then = Engine(tmp_path / "volumes"), tmp_path / "then"
     data = tmp_path / "volumes/data/_data" if request.param == "local" else tmp_path / "share"
     options = {"o": "bind", "device": str(data)} if request.param == "bound" else None
@@ -214,7 +215,7 @@ def staged(request, tmp_path, monkeypatch):
     (then / "then").write_text("then")
     with tarfile.open(tmp_path / "data.tar", "w") as tar:
         tar.add(then, ".")
-    volume_restore.stage(engine, WANTED, tmp_path)
+    volume_restore.stage_volume(engine, WANTED, program="", passwords=None)
     assert names(data) == ["now"]
     return engine, data
 
@@ -225,7 +226,7 @@ def names(folder):
 
 def test_a_restore_keeps_the_current_data_in_a_separate_volume(staged, tmp_path):
     engine, data = staged
-    volume_restore.replace(engine, WANTED)
+    volume_restore.replace_volume(engine, WANTED)
     assert (names(data), names(tmp_path / "volumes/aside/_data")) == (["then"], ["now"])
     assert data.stat().st_mode & 0o777 == 0o750
     assert names(tmp_path / "state/restoring") == []
@@ -235,7 +236,7 @@ def test_a_volume_in_use_is_not_touched(staged):
     engine, data = staged
     engine.users = [{"Names": ["/shop_job.1"]}]
     with pytest.raises(node_program.BackupError, match=r"shop_job\.1 still uses it"):
-        volume_restore.replace(engine, WANTED)
+        volume_restore.replace_volume(engine, WANTED)
     assert names(data) == ["now"]
 
 
@@ -243,17 +244,17 @@ def test_a_failure_half_way_loses_nothing_and_a_second_run_finishes(staged, tmp_
     engine, data = staged
     shutil.rmtree(tmp_path / "volumes/data.restoring/_data/root")
     with pytest.raises((node_program.BackupError, OSError)):
-        volume_restore.replace(engine, WANTED)
+        volume_restore.replace_volume(engine, WANTED)
     assert names(tmp_path / "state/restoring") == ["data"]
-    volume_restore.stage(engine, WANTED, tmp_path)
-    volume_restore.replace(engine, {**WANTED, "aside": "later"})
+    volume_restore.stage_volume(engine, WANTED, program="", passwords=None)
+    volume_restore.replace_volume(engine, replace(WANTED, aside="later"))
     assert (names(data), names(tmp_path / "volumes/aside/_data")) == (["then"], ["now"])
 
 
 def test_a_restore_never_fills_the_disk(staged, tmp_path, monkeypatch):
     monkeypatch.setattr(volume_restore.folders, "SPARE_BYTES", shutil.disk_usage(tmp_path).total)
     with pytest.raises(node_program.BackupError, match="free space there"):
-        volume_restore.stage(staged[0], WANTED, tmp_path)
+        volume_restore.stage_volume(staged[0], WANTED, program="", passwords=None)
 
 
 def facts(timers=("backup",), drill=None, **backup):

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from tests.unit.backup.test_archives import DECIDED, INFO
-from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
+from tests.unit.function_stand_ins import CLUSTER_PLAN, CREDENTIALS, VALIDATE
 from tests.unit.staging_env.test_openings import NETWORKS, routed, service
 from tests.unit.stand_ins import OURS, PROJECT, Stage
 
@@ -16,10 +16,11 @@ def load(folder, *options, **entry):
     """Run the playbook against a swarm in which the instance is public, and not closed."""
     swarm = {"/services": [service(routed(), ["open"])], "/tasks": [], "/networks": NETWORKS}
     module = (PROJECT / "plugins/modules/_instance_openings.py").read_text()
-    module = module.replace("if __name__", f"Engine = lambda _host: {swarm!r}\nif __name__")
+    stub = "from ..module_utils.engine import calls as dispatcher\n"
+    stub += f"dispatcher.Engine = lambda _host: {swarm!r}\n"
+    module = module.replace("if __name__", f"{stub}if __name__")
     answers = {
         "_host_info": INFO,
-        "_cluster_plan": DECIDED,
         "_stack_lock": {"others_worked": True},
         "_volume_backup": {},
         "_volume_restore": {"volumes": {}, "node_id": "id", "hostname": "m1"},
@@ -27,6 +28,7 @@ def load(folder, *options, **entry):
     }
     rows = {f"{OURS}.{name}": [({}, answer)] for name, answer in answers.items()}
     rows |= {VALIDATE: [({}, {})], CREDENTIALS: [({}, {"folder": str(folder), "kept": {}})]}
+    rows[CLUSTER_PLAN] = [({}, DECIDED)]
     stage = Stage(folder, rows, {"_instance_openings": module})
     (folder / "shop").mkdir()
     (folder / "shop/compose.yml").write_text(json.dumps({"services": {"web": {"image": "web:1"}}}))
