@@ -118,6 +118,6 @@ class Ways:
         return Backups(cluster, self.choice, "").download(name)
 
     def restore_file(self, path):
-        file = _volume_file.locate(self.engine, stack="shop", path=path, choice=self.choice).file
+        file = _volume_file.find(self.engine, "shop", path, service="", choice=self.choice).file
         _volume_file.restore(self.engine, check_mode=False, stack="shop", path=path, file=file)
         return self.data / Path(path).relative_to(self.target)
