@@ -518,9 +518,13 @@ def test_no_module_calls_what_loses_output() -> None:
     assert not [str(path) for path in callers if ".run_command(" in text_of(path)]
 
 
+# A function in plugin_utils/calls returns the result of the action _controller.
+ACTIONS = (Path("plugins/action"), Path("plugins/plugin_utils/calls"))
+
+
 def test_no_action_returns_skipped() -> None:
     """ansible-core deprecates that key in an action's result."""
-    actions = [path for path in FILES if path.parent == Path("plugins/action")]
+    actions = [path for path in FILES if path.parent in ACTIONS]
     assert not [str(path) for path in actions if re.search(r'"skipped":|skipped=', text_of(path))]
 
 
@@ -610,8 +614,9 @@ def test_text_for_people_has_one_owner() -> None:
             if f"ansible.builtin.{module}" in task:
                 wrong.append(f"{path}: {module}")
     for path in FILES:
-        if path.parts[:2] in (("plugins", "modules"), ("plugins", "action")):
-            found = re.findall(r'(?:msg=|"msg": |AnsibleActionFail\()[^\n]*\\n.*', text_of(path))
+        if path.parent in (Path("plugins/modules"), *ACTIONS):
+            failure = r'(?:msg=|"msg": |AnsibleActionFail\(|CallError\()[^\n]*\\n.*'
+            found = re.findall(failure, text_of(path))
             wrong += [f"{path}: {line}" for line in found]
     assert not wrong, "use monsterstack.swarm.say, with refuse: true where it is a refusal"
 
@@ -676,7 +681,8 @@ def judged_for(playbook: str) -> set[str]:
 
 def read_by_context() -> set[str]:
     """The variables that Python reads for the values of common.yml, and for preflight."""
-    files = ("action/_preflight_steps", "plugin_utils/preflight/context", "module_utils/model/run")
+    files = ("plugin_utils/calls/preflight", "plugin_utils/preflight/checks")
+    files += ("plugin_utils/preflight/context", "module_utils/model/run")
     files += ("module_utils/preflight/context", "plugin_utils/preflight/projects")
     source = "".join(text_of(Path(f"plugins/{name}.py")) for name in files)
     return set(re.findall(r'(?:values\.get\(|flag\((?:context\.)?values, |path\()"(\w+)"', source))

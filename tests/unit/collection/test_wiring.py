@@ -14,7 +14,8 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.host_par
     parse_hosts,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
-from tests.unit.function_stand_ins import CREDENTIALS, LOOK_UP, VALIDATE
+from tests.unit.function_stand_ins import CLUSTER_PLAN, CREDENTIALS, LOOK_UP, VALIDATE
+from tests.unit.mock_engine import task_of
 from tests.unit.stand_ins import OURS, PROJECT, Answers, Played, Stage, role
 
 STACK_FILES = ["vars/common.yml"]
@@ -111,14 +112,15 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.engine import async_job
+from ..module_utils.engine.calls import OPTIONS
 
-NAMES = ("address", "peers", "managers", "data_port", "data_root", "containerd_root", "seconds")
-module = AnsibleModule({name: {"type": "raw"} for name in (*NAMES, "job")})
-if module.params["job"]:
-    module.exit_json(**async_job.collect(Path(module.params["job"]), 60))
-folder, peers = Path(os.environ["STAND_INS"]), module.params["peers"]
-(folder / module.params["address"]).touch()
-end = time.monotonic() + float(module.params["seconds"])
+module = AnsibleModule(OPTIONS)
+arguments = module.params["arguments"]
+if module.params["call"] == "collect":
+    module.exit_json(**async_job.collect(Path(arguments["job"]), 60))
+folder, peers = Path(os.environ["STAND_INS"]), arguments["peers"]
+(folder / arguments["address"]).touch()
+end = time.monotonic() + float(arguments["seconds"])
 
 
 def heard():
@@ -140,7 +142,7 @@ def test_the_doctors_connectivity_check_works_with_one_fork(tmp_path: Path) -> N
         "addresses": [],
     }
     answers: Answers = {f"{OURS}._host_info": [({}, info)], f"{OURS}._swarm_info": [({}, {})]}
-    answers[f"{OURS}._patches_info"] = [({}, {})]
+    answers[f"{OURS}._patches:list_pending"] = [({}, {})]
     stage = Stage(tmp_path, answers, {"_node_checkup": HEARING})
     look = play("doctor.yml", "Check every node")
     heard = "{{ inventory_hostname }} heard {{ swarm_checkup_late.heard | join('+') }}."
@@ -179,11 +181,11 @@ FOREIGN: dict[str, Any] = {
 
 
 def handing_over(logins: dict[str, Any]) -> Answers:
-    """What the modules answer to a login that is handed on; `logins` is that of service_logins."""
+    """What the modules answer to a login that is handed on; `logins` is that of `renew`."""
     return {
         "community.docker.docker_image_load": [({}, {})],
         "community.docker.docker_login": [({}, {})],
-        f"{OURS}._service_logins": [({}, logins)],
+        f"{OURS}._registry_logins:renew": [({}, logins)],
         f"{OURS}._stack_secrets": [({}, {})],
     }
 
@@ -203,11 +205,11 @@ def test_a_new_password_reaches_the_services_and_old_secrets_are_pruned(tmp_path
     assert [call["module"].rpartition(".")[2] for call in done.calls] == [
         "docker_login",
         "docker_login",
-        "_service_logins",
+        "_registry_logins:renew",
         "_stack_secrets",
         "_stack_secrets",
     ]
-    assert done.of("_service_logins")[0]["args"]["registries"] == [
+    assert done.of("_registry_logins:renew")[0]["args"]["registries"] == [
         "registry.example.org:443",
         "ghcr.io",
     ]
@@ -216,7 +218,7 @@ def test_a_new_password_reaches_the_services_and_old_secrets_are_pruned(tmp_path
     # By the name that it looks for: else every run would hand the logins on again.
     key = "0123456789abcdef" * 4
     assert objects.full_name("registry", "login", key, note["secrets"]["login"]) in pruned["keep"]
-    assert pruned["state"] == "pruned"
+    assert pruned["call"] == "prune"
     assert not set(pruned["keep"]) & set(old)
 
 
@@ -244,21 +246,24 @@ def test_a_deferred_login_is_recorded_only_if_the_facts_showed_the_update(
 
 @pytest.mark.extended
 def test_retired_images_are_removed_only_from_nodes_that_have_them(tmp_path: Path) -> None:
-    answers: Answers = {f"{OURS}._release_clean_up": [({}, {"changed": True})]}
+    answers: Answers = {f"{OURS}._registry_expire:start_clean_up": [({}, {"changed": True})]}
     nodes = {"m1": ["reg/web@new"], "w1": ["reg/web@old", "redis@mine"], "w2": []}
     record = {"retired": ["reg/web@old", "reg/web@older"]}
     inputs = {"name": "shop", "build": {}, "build_args": {}}
     summary = {"record": record, "inputs": inputs, "nodes": list(nodes), "summary": {}}
     tasks = [
         {"ansible.builtin.add_host": {"name": "m1", "groups": ["swarm_primary"]}},
-        {f"{OURS}._release_summary": summary, "register": "release_summary"},
+        {
+            **task_of("_controller", "release_summary.print_summary", summary),
+            "register": "release_summary",
+        },
     ]
     find = {"hosts": "managers", "gather_facts": False, "tasks": tasks}
     remove = play("release.yml", "Remove images that no release names any more")
     hosts = {name: {"preflight_host": {"images": images}} for name, images in nodes.items()}
     done = Stage(tmp_path, answers).play([find, remove], hosts=hosts)
     assert done.code == 0, done.output
-    (call,) = done.of("_release_clean_up")
+    (call,) = done.of("_registry_expire:start_clean_up")
     assert (call["host"], call["args"]["images"]) == ("w1", ["reg/web@old"])
 
 
@@ -340,7 +345,7 @@ OPERATIONS: dict[str, list[str]] = {
     "rebalance.yml": [],
     "rotate_ca.yml": [],
 }
-LOOKING = {"_host_info", "_cluster_plan", VALIDATE, CREDENTIALS}
+LOOKING = {"_host_info", CLUSTER_PLAN, VALIDATE, CREDENTIALS}
 
 
 @pytest.mark.parametrize(("playbook", "words"), OPERATIONS.items(), ids=OPERATIONS)
@@ -365,7 +370,7 @@ def test_an_operation_takes_the_clusters_lock_before_it_touches_anything(
     answers: Answers = {
         f"{OURS}._host_info": [({}, info)],
         VALIDATE: [({}, {})],
-        f"{OURS}._cluster_plan": [({}, decided)],
+        CLUSTER_PLAN: [({}, decided)],
         CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, {"failed": True, "msg": "the cluster is locked by ann"})],
     }
@@ -477,13 +482,12 @@ def test_a_stack_is_linted_before_there_is_a_swarm(tmp_path: Path) -> None:
     page = {"image": "page:1", "deploy": {"restart_policy": {"condition": "none"}}}
     words = {
         "stack": "shop",
-        "inventory": True,
         "compose": {"services": {"db": database, "page": page}, "volumes": {"data": None}},
     }
     hosts = {name: {"ansible_connection": "ssh", "ansible_host": "192.0.2.1"} for name in "mw"}
 
     def lint(**more: Any) -> Played:
-        task = {"name": "Lint", f"{OURS}._stack_lint": {**words, **more}}
+        task = {"name": "Lint", **task_of("_controller", "stack_lint.check", {**words, **more})}
         play = {"hosts": "localhost", "gather_facts": False, "tasks": [task]}
         return Stage(tmp_path / str(len(more)), {}).play([play], hosts=hosts)
 
@@ -500,13 +504,13 @@ def test_a_stack_is_linted_before_there_is_a_swarm(tmp_path: Path) -> None:
 @pytest.mark.extended
 def test_docker_host_can_be_set_through_module_defaults(tmp_path: Path) -> None:
     """Also for a module behind an action plugin."""
-    words = {"stack": "s", "compose": {"services": {"page": {"image": "page"}}}}
+    absent = tmp_path / "s"
     play = {
         "hosts": "managers",
         "gather_facts": False,
-        "module_defaults": {f"group/{OURS}.engine": {"docker_host": "unix:///nowhere"}},
-        "tasks": [{"name": "Lint", f"{OURS}._stack_lint": words}],
+        "module_defaults": {f"group/{OURS}.engine": {"docker_host": f"unix://{absent}"}},
+        "tasks": [{"name": "Read", **task_of("_stack_release", "read", {"stack": "s"})}],
     }
     done = Stage(tmp_path, {}).play([play])
     assert done.code == 2, done.output
-    assert "the Docker Engine at /nowhere does not respond" in " ".join(done.output.split())
+    assert f"the Docker Engine at {absent} does not respond" in " ".join(done.output.split())

@@ -15,12 +15,12 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.monsterstack.swarm.plugins.action._renewed_secrets import renew
 from ansible_collections.monsterstack.swarm.plugins.module_utils.credential import (
     plan as credentials,
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.edge import certificates
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import objects
+from ansible_collections.monsterstack.swarm.plugins.plugin_utils.calls.renewed_secrets import renew
 from ansible_collections.monsterstack.swarm.plugins.plugin_utils.env.credential_migration import (
     listed,
 )
@@ -308,7 +308,7 @@ def test_an_interrupted_rotation_resumes(
 ) -> None:
     for name, text in files.items():
         (tmp_path / name).write_text(text)
-    renew(str(tmp_path), ["p"])
+    renew(tmp_path, ["p"])
     value = (tmp_path / "p").read_text()
     assert (value != files["p"]) == renewed
     assert not renewed or re.fullmatch(r"[A-Za-z0-9]{32}\n", value)
@@ -318,7 +318,7 @@ def test_an_interrupted_rotation_resumes(
         name for name in ("p", "p.previous") if (tmp_path / name).read_text() != files.get(name)
     ]
     assert {(tmp_path / name).stat().st_mode & 0o777 for name in written} <= {0o600}
-    assert not renew(str(tmp_path), ["p"]), "a second time there is nothing to do"
+    assert not renew(tmp_path, ["p"]), "a second time there is nothing to do"
 
 
 # Each row: the files, what the inventory gives, options, and what is said.

@@ -6,36 +6,39 @@ import re
 import pytest
 
 from tests.unit.backup.test_archives import DECIDED, INFO
-from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE
+from tests.unit.function_stand_ins import CLUSTER_PLAN, CREDENTIALS, VALIDATE
 from tests.unit.stand_ins import OURS, Stage
 
 pytestmark = pytest.mark.extended
 
 COMPOSE = {"services": {"db": {"image": "postgres:17", "env_file": ".env"}}}
 RELEASE = """
-def release(playbook, _show, values, own, **asked):
-    from pathlib import Path
-    from ..plugin_utils.env import encrypted_files
+from pathlib import Path
 
+from ..plugin_utils.env import encrypted_files
+from ..plugin_utils.release.further_run import FurtherRun
+
+
+def release(run, _show):
     vault = encrypted_files.read(Path("inventory/mine/group_vars/all/00-env-shop.yml"))
-    Path("released").write_text(repr([playbook, asked, vault["shop_env_files"]]))
+    Path("released").write_text(repr([run.playbook, run.variables, vault["shop_env_files"]]))
     return False
 
 
-further_run.run = release
+FurtherRun.succeeds = release
 """
 
 
 def test_a_failed_release_leaves_the_password_in_the_vault(tmp_path):
     releases = {"shop": {"current": {"number": 1, "tag": "1", "images": {}}}}
     answers = {
-        "_host_info": {**INFO, "hostname": "m1", "releases": releases},
-        "_cluster_plan": DECIDED,
+        f"{OURS}._host_info": [({}, {**INFO, "hostname": "m1", "releases": releases})],
+        CLUSTER_PLAN: [({}, DECIDED)],
+        VALIDATE: [({}, {})],
+        CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
     }
-    stand_ins = {f"{OURS}.{name}": [({}, one)] for name, one in answers.items()}
-    stand_ins |= {VALIDATE: [({}, {})], CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})]}
-    stage = Stage(tmp_path, stand_ins)
-    action = stage.swarm / "plugins/action/_password_rotation.py"
+    stage = Stage(tmp_path, answers)
+    action = stage.swarm / "plugins/action/_controller.py"
     stage._put(action, action.read_text() + RELEASE)
     (tmp_path / "stacks/shop").mkdir(parents=True)
     (tmp_path / "stacks/shop/compose.yml").write_text(json.dumps(COMPOSE))

@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import socket
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import asdict
@@ -17,6 +18,7 @@ from ansible.module_utils.testing import patch_module_args
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import envelope, host
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.client import Engine
+from ansible_collections.monsterstack.swarm.plugins.module_utils.engine.pulls import Login
 from ansible_collections.monsterstack.swarm.plugins.module_utils.images import (
     lookup as image_lookup,
 )
@@ -31,10 +33,10 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.records import 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import store as records
 from ansible_collections.monsterstack.swarm.plugins.modules import (
     _images_supply,
-    _registry_login_info,
-    _standby_images,
+    _registry_logins,
 )
 from tests.unit import real_registry
+from tests.unit.mock_engine import task_of
 from tests.unit.stand_ins import OURS, Played, Stage, role
 
 WHY_NOT = real_registry.why_not()
@@ -113,10 +115,13 @@ def test_a_node_pulls_with_the_login_of_the_inventory(
             tmp_path,
             monkeypatch,
             [{"address": f"https://{other}/shop", **READS}],
-            {f"{OURS}._image_info": {"references": [f"{other}/shop/web:1.0"]}, "register": "found"},
+            {
+                **task_of("_image_info", "look_up", {"references": [f"{other}/shop/web:1.0"]}),
+                "register": "found",
+            },
             {"ansible.builtin.debug": {"msg": "digest={{ found.images[0].digest }}"}},
             {
-                f"{OURS}._service_logins": {"registries": [place.registry, other]},
+                **task_of("_registry_logins", "renew", {"registries": [place.registry, other]}),
                 "register": "given",
             },
             {"ansible.builtin.debug": {"msg": "given={{ given.services }}"}},
@@ -141,9 +146,11 @@ def test_an_image_lookup_can_use_logins_that_are_not_stored(
         tmp_path,
         monkeypatch,
         [],
-        {f"{OURS}._image_info": wanted, "register": "without"},
+        {**task_of("_image_info", "look_up", wanted), "register": "without"},
         {
-            f"{OURS}._image_info": {**wanted, "logins": [{"address": other, **READS}]},
+            **task_of(
+                "_image_info", "look_up", {**wanted, "logins": [{"address": other, **READS}]}
+            ),
             "register": "with",
         },
         {
@@ -172,13 +179,14 @@ def test_a_login_check_distinguishes_unauthorized_from_unreachable(
 ) -> None:
     """As doctor.yml asks: nothing is stored."""
     engine = Engine(place.engine)
-    silent = {"address": "127.0.0.1:9", **READS}
+    with socket.create_server(("127.0.0.1", 0)) as closed:
+        silent = f"127.0.0.1:{closed.getsockname()[1]}"
     answers = [
-        _registry_login_info.ask(engine, login)["error"]
+        _registry_logins.ask(engine, login).error
         for login in (
-            {"address": place.registry, **READS},
-            {"address": place.registry, "username": "deploy", "password": "wrong"},
-            silent,
+            Login(place.registry, **READS),
+            Login(place.registry, "deploy", "wrong"),
+            Login(silent, **READS),
         )
     ]
     assert answers == [None, "unauthorized", "unreachable"]
@@ -321,11 +329,12 @@ def test_docker_hub_errors_are_classified_as_rate_limited_or_unauthorized(
 def test_standby_images_are_pulled_once_and_failures_are_returned(place, monkeypatch):
     engine, name = Engine(place.engine), f"{place.registry}/shop/standby"
     image = f"{name}@{real_registry.push(place, 'shop/standby', '1', 'ci')}"
-    images, wrong = [f"{name}@sha256:{'0' * 64}", image], {**READS, "password": "wrong"}
-    for free_share, login in (1, READS), (0, wrong):
-        monkeypatch.setattr(_standby_images, "MIN_FREE_SHARE", free_share)
-        assert len(_standby_images.pull_all(engine, images, login)) == 1
+    images = [f"{name}@sha256:{'0' * 64}", image]
+    right, wrong = Login("", **READS), Login("", "deploy", "wrong")
+    for free_share, login in (1, right), (0, wrong):
+        monkeypatch.setattr(_registry_logins, "MIN_FREE_SHARE", free_share)
+        assert len(_registry_logins.pull_all(engine, images, login)) == 1
         assert image not in host.managed_images(engine.get("/images/json"))
-    assert len(_standby_images.pull_all(engine, images, READS)) == 1
+    assert len(_registry_logins.pull_all(engine, images, right)) == 1
     assert image in host.managed_images(engine.get("/images/json"))
-    assert _standby_images.pull_all(engine, [image], wrong) == []
+    assert _registry_logins.pull_all(engine, [image], wrong) == []

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.unit.function_stand_ins import CREDENTIALS, VALIDATE, WORK
+from tests.unit.function_stand_ins import CLUSTER_PLAN, CREDENTIALS, VALIDATE, WORK
 from tests.unit.playing import PROJECT, ansible_playbook
 from tests.unit.stand_ins import OURS, Answers, Played, Stage
 
@@ -39,6 +39,7 @@ def locks(tmp_path: Path, secrets: str, facts: dict[str, Any], **inputs: Any) ->
     play = {
         "hosts": "managers",
         "gather_facts": False,
+        "module_defaults": {f"group/{OURS}.engine": {"docker_host": f"unix://{tmp_path}/s"}},
         # The role's own expressions, for what a run before this one has left.
         "vars_files": [str(ROLE / "vars/main.yml"), str(PROJECT / "playbooks/vars/common.yml")],
         "vars": {
@@ -179,7 +180,7 @@ def surveyed(tmp_path: Path, answers: Answers, *options: str, **variables: Any) 
     usual: Answers = {
         f"{OURS}._host_info": [({}, INFO)],
         VALIDATE: [({}, {})],
-        f"{OURS}._cluster_plan": [({}, PLAN)],
+        CLUSTER_PLAN: [({}, PLAN)],
         CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, {})],
     }
@@ -217,10 +218,10 @@ def test_facts_are_gathered_again_if_another_run_held_the_lock(
     }
     done = surveyed(tmp_path, answers)
     assert done.code == 0, done.output
-    look = ["_host_info", "_host_info", "_cluster_plan", WORK]
+    look = ["_host_info", "_host_info", CLUSTER_PLAN, WORK]
     assert done.order(*look, "_stack_lock") == [*look, "_stack_lock", *([] if counts else look)]
     # site.yml labels nodes and unlocks managers: the plan is made for that.
-    assert all(call["args"]["labels"] is True for call in done.of("_cluster_plan"))
+    assert all(call["args"]["labels"] is True for call in done.of(CLUSTER_PLAN))
     turns = "m1+w1" if counts and reason == "engines" else "none"
     assert f"turns: {turns}." in done.output, done.output
 
@@ -249,7 +250,7 @@ def test_an_engine_that_fails_after_the_lock_excludes_only_its_host(
     done = surveyed(tmp_path, answers)
     assert "w1 is left out: its engine has failed. Mend it." in done.output, done.output
     assert done.code == 2
-    assert [call["host"] for call in done.of("_cluster_plan")] == ["m1", "m1"], done.output
+    assert [call["host"] for call in done.of(CLUSTER_PLAN)] == ["m1", "m1"], done.output
     assert f"turns: {'m1' if reason == 'engines' else 'none'}." in done.output, done.output
 
 
@@ -296,7 +297,7 @@ def test_a_locked_manager_is_unlocked_whichever_tags_are_selected(
     assert done.code == 0, done.output
     of_m1 = [call["module"].rpartition(".")[2] for call in done.calls if call["host"] == "m1"]
     assert of_m1[:3] == ["_host_info", "_swarm_unlock", "_host_info"]
-    assert len(done.of("_cluster_plan")) == len(done.of("_stack_lock")) == 1, done.output
+    assert len(done.of(CLUSTER_PLAN)) == len(done.of("_stack_lock")) == 1, done.output
 
 
 @pytest.mark.extended

@@ -1,6 +1,5 @@
 """A new registry gets the images of running releases and of rollbacks, and the records follow."""
 
-import json
 from types import SimpleNamespace
 
 import pytest
@@ -94,7 +93,7 @@ def test_an_engine_pushes_a_pulled_image_to_a_registry_that_lost_it(tmp_path_fac
         lost = refill.Image(f"{place.registry}/shop/db:1@{digest('a')}", "shop", "1", ["1"])
         registries = Registries(SimpleNamespace(), Engine(place.engine), [login])
         pusher = Pusher(registries, login)
-        result = _registry_refill.refill(pusher, [copy, lost], exact=True)
-        assert result["digests"] == {copy.reference: pushed}, json.dumps(result)
-        assert not _registry_refill.refill(pusher, [copy, lost], exact=True)["changed"]
-        assert _registry_refill.rebuilt(registries, [copy, lost])["digests"] == result["digests"]
+        result = _registry_refill.push_missing(pusher, [copy, lost], exact=True)
+        assert result.digests == {copy.reference: pushed}, result
+        assert not _registry_refill.push_missing(pusher, [copy, lost], exact=True).changed
+        assert _registry_refill.find_rebuilt(registries, [copy, lost]).digests == result.digests

@@ -7,6 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.model.lint_rules import RULES
+from ansible_collections.monsterstack.swarm.plugins.module_utils.release import staging
 from ansible_collections.monsterstack.swarm.plugins.module_utils.stackfile import (
     conversion,
     objects,
@@ -36,12 +37,13 @@ def deployed(stack):
 
 
 def stored(stack):
-    """What stack_secrets sends to the engine, by short name."""
+    """What a release sends to the engine, by short name."""
     sent = []
     engine = SimpleNamespace(get=lambda _path: [], post=lambda _path, body: sent.append(body))
     contents = json.loads(json.dumps({"secrets": stack.secrets, "configs": stack.configs}))
-    params = {"stack": "shop", "key": "k", "adopted": {}, **contents}
-    _stack_secrets.create(SimpleNamespace(params=params, check_mode=False), engine)
+    _stack_secrets.create(engine, False, stack="shop", key="k", secrets=contents["secrets"])
+    names = objects.full_names("shop", contents["configs"], "k", kind="config")
+    staging.create_objects(engine, "shop", "config", names, contents["configs"])
     return {objects.short_name("shop", body["Name"]): body for body in sent}
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from ansible_collections.monsterstack.swarm.tests.unit.preflight.test_checks import info
-from tests.unit.function_stand_ins import CREDENTIALS
+from tests.unit.function_stand_ins import CLUSTER_PLAN, CREDENTIALS
 from tests.unit.stand_ins import OURS, Stage
 
 TOKEN = "shop_token_0123456789ab"
@@ -23,7 +23,7 @@ def play(tmp_path, plays, definition, *words):
     facts["stacks"] = {"shop": {"services": {"db": {"secrets": [TOKEN], "ports": []}}}}
     answers = {
         f"{OURS}._host_info": [({}, facts)],
-        f"{OURS}._cluster_plan": [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
+        CLUSTER_PLAN: [({}, {"exists": True, "primary": "m1", "cluster_id": "c"})],
         CREDENTIALS: [({}, {"folder": str(tmp_path), "kept": {}})],
         f"{OURS}._stack_lock": [({}, {})],
         f"{OURS}._stack_absent": [({}, {"removed": [], "left": [], "tag": None})],
@@ -39,7 +39,7 @@ def play(tmp_path, plays, definition, *words):
 def test_a_teardown_with_an_invalid_definition_keeps_pins_and_secrets(tmp_path):
     done = play(tmp_path, "teardown.yml", NO_YAML, "confirm=shop")
     assert done.code == 0, done.output
-    assert "shop.data" in done.of("_cluster_plan")[0]["args"]["pins"]
+    assert "shop.data" in done.of(CLUSTER_PLAN)[0]["args"]["pins"]
     assert done.of("_stack_absent")[0]["args"]["keep_secrets"] is True
 
 
