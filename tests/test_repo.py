@@ -18,6 +18,8 @@ import pytest
 import yaml
 from ansible.galaxy.dependency_resolution.versioning import meets_requirements
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery.plan import CHOOSING
+
 ROOT = Path(__file__).resolve().parents[1]
 ROLES = sorted(path.parent.name for path in ROOT.glob("roles/*/tasks"))
 PLAYBOOKS = sorted(path.name for path in ROOT.glob("playbooks/*.yml"))
@@ -518,9 +520,13 @@ def test_no_module_calls_what_loses_output() -> None:
     assert not [str(path) for path in callers if ".run_command(" in text_of(path)]
 
 
+# A function in plugin_utils/calls returns the result of the action _controller.
+ACTIONS = (Path("plugins/action"), Path("plugins/plugin_utils/calls"))
+
+
 def test_no_action_returns_skipped() -> None:
     """ansible-core deprecates that key in an action's result."""
-    actions = [path for path in FILES if path.parent == Path("plugins/action")]
+    actions = [path for path in FILES if path.parent in ACTIONS]
     assert not [str(path) for path in actions if re.search(r'"skipped":|skipped=', text_of(path))]
 
 
@@ -610,8 +616,9 @@ def test_text_for_people_has_one_owner() -> None:
             if f"ansible.builtin.{module}" in task:
                 wrong.append(f"{path}: {module}")
     for path in FILES:
-        if path.parts[:2] in (("plugins", "modules"), ("plugins", "action")):
-            found = re.findall(r'(?:msg=|"msg": |AnsibleActionFail\()[^\n]*\\n.*', text_of(path))
+        if path.parent in (Path("plugins/modules"), *ACTIONS):
+            failure = r'(?:msg=|"msg": |AnsibleActionFail\(|CallError\()[^\n]*\\n.*'
+            found = re.findall(failure, text_of(path))
             wrong += [f"{path}: {line}" for line in found]
     assert not wrong, "use monsterstack.swarm.say, with refuse: true where it is a refusal"
 
@@ -676,10 +683,17 @@ def judged_for(playbook: str) -> set[str]:
 
 def read_by_context() -> set[str]:
     """The variables that Python reads for the values of common.yml, and for preflight."""
-    files = ("action/_preflight_steps", "plugin_utils/preflight/context", "module_utils/model/run")
+    files = ("plugin_utils/calls/preflight", "plugin_utils/preflight/checks")
+    files += ("plugin_utils/preflight/context", "module_utils/model/run")
     files += ("module_utils/preflight/context", "plugin_utils/preflight/projects")
     source = "".join(text_of(Path(f"plugins/{name}.py")) for name in files)
     return set(re.findall(r'(?:values\.get\(|flag\((?:context\.)?values, |path\()"(\w+)"', source))
+
+
+def read_by_recovery() -> set[str]:
+    """The variables that the calls of recover.yml read, also through `choice_of`."""
+    calls = text_of(Path("plugins/plugin_utils/calls/recovery.py"))
+    return {*re.findall(r'values\.get\("(\w+)"', calls), *CHOOSING}
 
 
 def read_by(playbook: str) -> set[str]:
@@ -695,6 +709,8 @@ def read_by(playbook: str) -> set[str]:
             names |= variables(load(f"playbooks/{path}"))
             text = text_of(Path("playbooks", path))
             names |= set(re.findall(r"typed_phrase', '(\w+)'", text))
+            if "call: recovery." in text:
+                names |= read_by_recovery()
             rest += re.findall(r"import_playbook: (\S+)", text)
             rest += re.findall(r"\btasks/\w+[.]yml", text)
             for role in set(re.findall(r"monsterstack[.]swarm[.](\w+)", text)) & set(ROLES):
