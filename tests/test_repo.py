@@ -18,6 +18,9 @@ import pytest
 import yaml
 from ansible.galaxy.dependency_resolution.versioning import meets_requirements
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery import code
+from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery.plan import CHOOSING
+
 ROOT = Path(__file__).resolve().parents[1]
 ROLES = sorted(path.parent.name for path in ROOT.glob("roles/*/tasks"))
 PLAYBOOKS = sorted(path.name for path in ROOT.glob("playbooks/*.yml"))
@@ -688,6 +691,13 @@ def read_by_context() -> set[str]:
     return set(re.findall(r'(?:values\.get\(|flag\((?:context\.)?values, |path\()"(\w+)"', source))
 
 
+def read_by_recovery() -> set[str]:
+    """The variables that the calls of recover.yml read, also through `choice_of`."""
+    calls = text_of(Path("plugins/plugin_utils/calls/recovery.py"))
+    names = {*re.findall(r'values\.get\("(\w+)"', calls), *CHOOSING}
+    return names | ({code.VARIABLE} if "values.get(code.VARIABLE" in calls else set())
+
+
 def read_by(playbook: str) -> set[str]:
     """The variables that a playbook and all it imports and includes read, common.yml among it."""
     common = load("playbooks/vars/common.yml")
@@ -701,6 +711,8 @@ def read_by(playbook: str) -> set[str]:
             names |= variables(load(f"playbooks/{path}"))
             text = text_of(Path("playbooks", path))
             names |= set(re.findall(r"typed_phrase', '(\w+)'", text))
+            if "call: recovery." in text:
+                names |= read_by_recovery()
             rest += re.findall(r"import_playbook: (\S+)", text)
             rest += re.findall(r"\btasks/\w+[.]yml", text)
             for role in set(re.findall(r"monsterstack[.]swarm[.](\w+)", text)) & set(ROLES):
