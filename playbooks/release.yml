@@ -52,11 +52,11 @@
     # The cluster's state is no part of the configuration.
     stack_host_info: "{{ preflight_host }}"
     stack_running: "{{ __stack_running }}"
-    __stack_may_change_passwords: "{{ change_password | default(false) | bool }}"
+    stack_may_change_passwords: "{{ change_password | default(false) | bool }}"
     # These may hold secrets, so only the tasks that need them evaluate them.
     stack_secrets: "{{ __stack_secrets }}"
     stack_secret_key: "{{ __secret_key }}"
-    __stack_registry_logins: "{{ __registries_tried }}"  # a dry run logs nobody in
+    stack_registry_logins: "{{ __registries_tried }}"  # a dry run logs nobody in
     stack_smoke: "{{ __endpoint.smoke | combine({'nodes': __present}) }}"
     stack_canary: "{{ lookup('monsterstack.swarm._context', 'endpoint').canary if canary is defined else {} }}"
 

@@ -42,9 +42,9 @@
         stack_name: "{{ __stack }}"
         stack_keep_volumes: "{{ not volumes | default(false) | bool }}"
         stack_alone: "{{ swarm | default(false) | bool }}"  # the swarm would take the stacks of others with it
-        __stack_keeps_secrets: "{{ __inputs.unread != '' }}"  # only the definition says which of them exist nowhere else
+        stack_keeps_secrets: "{{ __inputs.unread != '' }}"  # only the definition says which of them exist nowhere else
         # A node that was down during an earlier teardown still has that stack's images.
-        __stack_built_images: "{{ __nodes | map('extract', hostvars, ['preflight_host', 'sources']) | select('defined') | combine | list }}"
+        stack_built_images: "{{ __nodes | map('extract', hostvars, ['preflight_host', 'sources']) | select('defined') | combine | list }}"
 
 - name: Remove its volumes
   hosts: managers:~(managers|workers)$
@@ -69,7 +69,7 @@
         name: monsterstack.swarm.stack
         tasks_from: remove_data.yml
       vars:
-        __stack_unused_images: "{{ [] if swarm | default(false) | bool else __removed.unused | default([])
+        stack_unused_images: "{{ [] if swarm | default(false) | bool else __removed.unused | default([])
           | select('in', preflight_host.images | default([])) }}"
         stack_name: "{{ __stack }}"
         stack_host_info: "{{ preflight_host | default({}) }}"

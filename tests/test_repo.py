@@ -18,6 +18,7 @@ import pytest
 import yaml
 from ansible.galaxy.dependency_resolution.versioning import meets_requirements
 
+from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery import code
 from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery.plan import CHOOSING
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -693,7 +694,8 @@ def read_by_context() -> set[str]:
 def read_by_recovery() -> set[str]:
     """The variables that the calls of recover.yml read, also through `choice_of`."""
     calls = text_of(Path("plugins/plugin_utils/calls/recovery.py"))
-    return {*re.findall(r'values\.get\("(\w+)"', calls), *CHOOSING}
+    names = {*re.findall(r'values\.get\("(\w+)"', calls), *CHOOSING}
+    return names | ({code.VARIABLE} if "values.get(code.VARIABLE" in calls else set())
 
 
 def read_by(playbook: str) -> set[str]:

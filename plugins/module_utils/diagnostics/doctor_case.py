@@ -36,7 +36,7 @@ class Case:
     """The doctor's input.
 
     `checkups`, `statuses` and `logins` are the results of node_checkup, swarm_info and
-    registry_login_info, by host. `shared` lists the virtual IPs.
+    registry_logins' `check`, by host. `shared` lists the virtual IPs.
     """
 
     hosts: Sequence[InventoryHost]

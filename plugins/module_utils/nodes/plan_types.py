@@ -165,7 +165,7 @@ class Plan:
 def inventory_hosts(variables: Mapping[str, Any], args: Mapping[str, Any]) -> list[Host]:
     """Return the inventory's managers and workers, each with its result of host_info.
 
-    `variables` are a task's, with `groups` and `hostvars`; `args` the module's: `managers` and
+    `variables` are a task's, with `groups` and `hostvars`; `args` the call's: `managers` and
     `workers`, None for the group of that name.
     """
     hostvars = variables["hostvars"]

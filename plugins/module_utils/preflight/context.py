@@ -29,7 +29,7 @@ CLUSTER_LOCK = "monsterstack.swarm.lock"
 @dataclass(frozen=True)
 class Hosts:
     """The variables of each node and of the group `edge`, the inventory's groups, and the result of
-    cluster_plan, which is empty before there is one."""
+    cluster_plan.decide, which is empty before there is one."""
 
     variables: Mapping[str, Values]
     groups: Mapping[str, Sequence[str]]

@@ -25,7 +25,7 @@ from ..runtime.variables import Variables
 
 @dataclass(frozen=True)
 class NodeChanges:
-    """What `_swarm_nodes` will set, and the hosts that will be the managers."""
+    """What `update_nodes` of _swarm will set, and the hosts that will be the managers."""
 
     specs: Sequence[Mapping[str, Any]]
     purge_labels: bool

@@ -87,6 +87,10 @@ def _find_sleeping(preflight: Preflight) -> None:
         preflight.ended = True
 
 
+def _check_hosts(preflight: Preflight) -> None:
+    checks.check_hosts(preflight, lambda context: EdgeNames(context).downgrades())
+
+
 def _plan_cluster(preflight: Preflight) -> None:
     context = preflight.context
     plan = cluster_plan.decide(
@@ -243,7 +247,7 @@ STEPS: Mapping[Step, Callable[[Preflight], None]] = {
     Step.INPUTS: checks.resolve_inputs,
     Step.INVENTORY: checks.check_inventory,
     Step.AWAKE: _find_sleeping,
-    Step.HOSTS: checks.check_hosts,
+    Step.HOSTS: _check_hosts,
     Step.PLAN: _plan_cluster,
     Step.CREDENTIALS: checks.plan_credentials,
     Step.PROTECTIONS: checks.check_protections,

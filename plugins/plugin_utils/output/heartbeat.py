@@ -27,6 +27,12 @@ MOST_HOSTS = 8
 STATUS_WIDTH = 160
 # The name of a role's task starts with its file, as in "swarm: Join | Join the workers".
 FILE_PREFIX = re.compile(r"^(\w+: )[\w ]+ \| ")
+ASKING_CALLS = (
+    "project_files.init",
+    "project_additions.add",
+    "project_backups.prepare",
+    "project_backups.store",
+)
 
 
 def title(task: Any) -> str:
@@ -125,9 +131,7 @@ class CallbackModule(CallbackBase):
         progress.set_status(host.get_name(), "")
         # Ansible's prompt switches the terminal to raw mode.
         action = task.action.rpartition(".")[2]
-        asks = call_of(task).startswith(
-            ("project_files.", "project_additions.", "project_backups.")
-        )
+        asks = call_of(task) in ASKING_CALLS
         if not (asks or (action == "pause" and "prompt" in task.args)):
             self._heartbeat.running[host.get_name()] = (self._title, time.monotonic())
 

@@ -5,7 +5,7 @@
 import datetime
 import os
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -30,7 +30,6 @@ from ...module_utils.stackfile.routes import EDGE
 from .. import _compat
 from ..backup import rehearsal
 from ..databases import postgres
-from ..edge.names import EdgeNames
 from ..output import printing
 from ..output.advice import as_typed
 from ..release import stack_inputs
@@ -186,7 +185,8 @@ def _failed_conditions(context: Context) -> Iterator[Finding]:
         yield from conditions.check_route_names(values, context.edge_env, hosts, now, deploys)
 
 
-def check_hosts(preflight: Preflight) -> None:
+def check_hosts(preflight: Preflight, downgrades: Callable[[Context], list[Finding]]) -> None:
+    """`downgrades` finds the certificates that a release of the edge would end."""
     context = preflight.context
     run, inputs, values = context.run, context.inputs, context.values
     _protect_projects(preflight)
@@ -222,7 +222,7 @@ def check_hosts(preflight: Preflight) -> None:
     preflight.register(preflight_fits=found)
     _protect_databases(preflight)
     if releases and run.stack == EDGE and not context.from_record:
-        preflight.protect("edge-certificates", EdgeNames(context).downgrades())
+        preflight.protect("edge-certificates", downgrades(context))
     try:
         import_choice.ask(preflight.controller.display, context)
     except CancelledError as cancelled:

@@ -26,11 +26,15 @@ CLUSTER_INPUTS = ("docker_engine_", "registry_", "shared_storage_", "swarm_", "v
 # Inputs of the other roles by which playbooks say what is worked on, and what may be destroyed.
 TARGETS = (
     "stack_alone",
+    "stack_built_images",
     "stack_gone",
     "stack_keep_volumes",
+    "stack_keeps_secrets",
+    "stack_may_change_passwords",
     "stack_name",
     "stack_resolved_config",
     "stack_services",
+    "stack_unused_images",
     "swarm_nodes",
     "swarm_plan",
 )

@@ -29,6 +29,17 @@ stack_alone: false
 # With `tasks_from: remove_data.yml`: whether a manager has removed the stack (else it refuses), and whether its volumes stay.
 stack_gone: false
 stack_keep_volumes: true
+# For remove.yml: leave the stack's secrets.
+stack_keeps_secrets: false
+# For remove.yml: built images that the nodes have, beside those of the records.
+stack_built_images: []
+# For remove_data.yml: the images to remove from the node.
+stack_unused_images: []
+
+# A release may change the password of a running database.
+stack_may_change_passwords: false
+# Logins for inspecting a database's image: [{address, username, password}].
+stack_registry_logins: []
 
 # What the template sees as `cluster`: {workers: whether there are nodes that only work,
 # zones: whether the nodes are spread over zones}.

@@ -60,6 +60,29 @@ argument_specs:
         type: bool
         default: true
         description: Whether C(tasks_from=remove_data.yml) leaves the stack's volumes on the node.
+      stack_keeps_secrets:
+        type: bool
+        default: false
+        description: Whether C(tasks_from=remove.yml) leaves the stack's secrets.
+      stack_built_images:
+        type: list
+        elements: str
+        default: []
+        description: For C(tasks_from=remove.yml), built images that the nodes have, beside those of the records.
+      stack_unused_images:
+        type: list
+        elements: str
+        default: []
+        description: The images that C(tasks_from=remove_data.yml) removes from the node.
+      stack_may_change_passwords:
+        type: bool
+        default: false
+        description: Whether a release may change the password of a running database.
+      stack_registry_logins:
+        type: list
+        elements: dict
+        default: []
+        description: Logins for inspecting a database's image, each with C(address), C(username) and C(password).
       stack_cluster:
         type: dict
         default: {workers: true, zones: true}

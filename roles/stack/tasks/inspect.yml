@@ -5,7 +5,7 @@
     call: look_up
     arguments:
       references: "{{ stack_plan.work.inspect.references }}"
-      logins: "{{ __stack_registry_logins | default([]) }}"
+      logins: "{{ stack_registry_logins }}"
   register: __stack_images
   when: stack_plan.work.inspect.references | length > 0
 

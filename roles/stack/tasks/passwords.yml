@@ -6,7 +6,7 @@
     arguments:
       step: "{{ __stack_password_step }}"
       service: "{{ item.key }}"
-      may_change: "{{ __stack_may_change_passwords | default(false) }}"
+      may_change: "{{ stack_may_change_passwords }}"
   loop: "{{ stack_plan.passwords | items2dict(key_name='service', value_name='host') | dict2items }}"
   loop_control: {label: "{{ item.key }}"}
   delegate_to: "{{ item.value or inventory_hostname }}"
@@ -17,5 +17,5 @@
     call: database_passwords.judge
     arguments:
       results: "{{ __stack_passwords.results }}"
-      may_change: "{{ __stack_may_change_passwords | default(false) }}"
+      may_change: "{{ stack_may_change_passwords }}"
   when: __stack_password_step in ['checked', 'changed']

@@ -7,8 +7,8 @@
       stack: "{{ stack_name }}"
       alone: "{{ stack_alone }}"
       keep: "{{ stack_keep_volumes }}"
-      keep_secrets: "{{ __stack_keeps_secrets | default(false) }}"
-      built: "{{ __stack_built_images | default([]) }}"
+      keep_secrets: "{{ stack_keeps_secrets }}"
+      built: "{{ stack_built_images }}"
   register: stack_removed
 
 - name: Remove | Remove its sources from a builder outside the swarm

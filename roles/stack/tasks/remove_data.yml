@@ -7,7 +7,7 @@
       stack: "{{ stack_name }}"
       gone: "{{ stack_gone }}"
       keep: "{{ stack_keep_volumes }}"
-      images: "{{ __stack_unused_images | default([]) }}"
+      images: "{{ stack_unused_images }}"
       folder: "{{ stack_dir }}/{{ stack_name }}"  # an environment may have passwords
       contexts: &contexts "{{ images_build_dir | default('/var/lib/monsterstack-swarm/build') }}/monsterstack-contexts/{{ stack_name }}"
   register: stack_volumes_removed

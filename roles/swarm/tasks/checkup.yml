@@ -1,5 +1,5 @@
 ---
-# Also called by name, on all nodes at once. The module `doctor` reads the results.
+# Also called by name, on all nodes at once. The call `doctor.diagnose` reads the results.
 # Addresses and port come from every host's facts, so evaluating them on each host would take quadratic time.
 - name: Checkup | Collect the nodes' addresses
   ansible.builtin.set_fact:

@@ -104,7 +104,7 @@ def released(tmp_path, monkeypatch, verdict, document=None, answers=None, consen
 
     monkeypatch.setattr(test_role, "Stage", staged)
     plan = {"compose": document or NEW}
-    variables = {"stack_nodes": {"one": "m1"}, "__stack_may_change_passwords": consents}
+    variables = {"stack_nodes": {"one": "m1"}, "stack_may_change_passwords": consents}
     done = test_role.released(tmp_path, answers, plan=plan, **variables)
     assert SECRET not in done.output
     return done, [name.removeprefix("node ") for name in done.order(*STEPS)]
