@@ -58,3 +58,5 @@ bugfixes:
   - >-
     Data outside volumes - what a console or a package manager leaves in a task gets a saved copy, and rejects
     no release, unless it is an open database. Neither does a file that another task has with equal content.
+  - >-
+    Volumes - ``volume keep`` no longer copies files to a node after it has found too little space there.

@@ -71,3 +71,6 @@ bugfixes:
   - >-
     Notifications - a full disk or one failing check no longer stops the other checks and the heartbeat, or
     repeats a message each minute. An overdue backup that then fails is reported as failed.
+  - >-
+    Doctor - another project's stack or an open recovery is a finding with its remedy, and no longer ends the
+    checks of the hosts.
