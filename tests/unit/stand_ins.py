@@ -95,8 +95,8 @@ class Played:
 
 
 def _name(call: dict[str, Any]) -> str:
-    name: str = call["module"]
-    return name if name in FUNCTIONS else name.split(".", 2)[2]
+    name, colon, function = call["module"].partition(":")
+    return name if name in FUNCTIONS else name.rpartition(".")[2] + colon + function
 
 
 class Stage:

@@ -41,7 +41,7 @@ def printed(text):
         "«alpha» is unreachable",
         "Did you mean «auto»_pull? The tag is auto-1234",
         "The stack «postgres» has the image postgres:17 at postgres://db",
-        "The vault password «file» is missing",
+        "Put a new registry password «into» the inventory",
         "-e service=«web»",
     ],
 )
