@@ -107,7 +107,7 @@ def rebalance(
         if drain.is_uneven(service, snapshot):
             line += f", still uneven after {rounds} rounds"
         lines.append(line)
-    return Rebalanced(bool(done), lines, spread=done)
+    return Rebalanced(bool(done), lines, done)
 
 
 @calls.add(errors=(EngineError, LockLostError))
@@ -183,7 +183,7 @@ def restart(
                 lines.append(moved.line)
                 if moved.result.verdict != "converged":
                     raise ServiceError(f"{name}: {moved.result.message}")
-    return Restarted(bool(done), lines, restarted=done)
+    return Restarted(bool(done), lines, done)
 
 
 @calls.add(supports_check_mode=True, errors=ERRORS)

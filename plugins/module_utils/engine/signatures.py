@@ -24,6 +24,7 @@ from ansible.module_utils.secrets import register_secrets
 T = TypeVar("T")
 Secret = Annotated[T, "secret"]  # Ansible masks each text in the value, as it does for no_log
 Function = Callable[..., object]
+NoneType = type(None)  # Python 3.9 has no name for it
 SCALARS = (str, int, float, bool)
 CONTAINERS = {list: list, Sequence: list, Collection: list, tuple: tuple, frozenset: frozenset}
 
@@ -112,7 +113,7 @@ def decode(kind: Any, value: Any) -> Any:
         register_secrets(_texts(value))
         return decode(parts[0], value)
     if origin is Union:
-        others = [part for part in parts if part is not type(None)]
+        others = [part for part in parts if part is not NoneType]
         return value if value is None or len(others) > 1 else decode(others[0], value)
     if origin in (dict, Mapping):
         mapping = DEFAULT_TYPE_VALIDATORS["dict"](value)
