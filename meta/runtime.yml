@@ -4,7 +4,7 @@ requires_ansible: ">=2.22.0,<2.23.0"
 
 # For module_defaults: what is set for a group holds for each of its modules.
 action_groups:
-  engine: # all that ask the Docker Engine, by docker_host
+  engine: # all that take docker_host, sorted
     - _asset_volumes
     - _certificate_wait
     - _cis_checks
@@ -79,8 +79,8 @@ action_groups:
     - _volume_services
     - stack_verdict
 
-# Modules without an action of their own share one. _print_failure prints why the module fails. _volume_restore also
-# prints its events. service_spread also renews the run's locks, and prints the lines of the result.
+# These modules share an action. _print_failure prints why the module fails, and _volume_restore also its events.
+# _swarm_ca passes lock_owner, and prints a failure and the result's lines. _service_spread also prints events.
 plugin_routing:
   modules:
     _asset_volumes:
