@@ -111,6 +111,10 @@
       community.docker.docker_swarm:
         state: absent
         force: true
+      register: __left_swarm
+      until: __left_swarm is succeeded  # the engine waits only 15 s for its node to stop
+      retries: 3
+      delay: 5
       when: __leaves
 
 - name: Print what is left

@@ -74,3 +74,6 @@ bugfixes:
   - >-
     Doctor - another project's stack or an open recovery is a finding with its remedy, and no longer ends the
     checks of the hosts.
+  - >-
+    Quorum - ``recover_quorum.yml`` and a teardown of the swarm try again if a busy engine is too slow to leave
+    the swarm. Such a manager stayed outside the recovered cluster.

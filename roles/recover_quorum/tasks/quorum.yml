@@ -12,6 +12,11 @@
     state: absent
     force: true
     timeout: 120
+  register: __recover_quorum_left
+  # The engine gives up after 15 s if tasks are still starting, and its node stops a moment later.
+  until: __recover_quorum_left is succeeded
+  retries: 3
+  delay: 5
   when: inventory_hostname in recover_quorum_leave
   any_errors_fatal: false  # a host that cannot leave is left out, and the others join
 
