@@ -60,3 +60,6 @@ bugfixes:
     no release, unless it is an open database. Neither does a file that another task has with equal content.
   - >-
     Volumes - ``volume keep`` no longer copies files to a node after it has found too little space there.
+  - >-
+    Archives - ``restore`` on a controller without credentials failed with "has .gitignore already". Existing
+    archives are complete, and now open.

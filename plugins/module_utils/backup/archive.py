@@ -214,6 +214,7 @@ def read(
     """
     head: dict[str, Any] = {}
     seen: set[str] = set()
+    there: list[str] = []
     with path.open("rb") as raw, io.BufferedReader(opener(raw), BUFFER) as reader:
         with tarfile.open(fileobj=reader, mode="r|gz") as tar:
             for member in tar:
@@ -223,13 +224,14 @@ def read(
                 if not head:
                     head = json.load(file)
                     there = [name for name in head["files"] if folder and (folder / name).exists()]
-                    if there:
-                        raise ArchiveError(f"{folder} has {', '.join(there)} already")
+                    # A hidden file, such as a new folder's .gitignore, stays as it is.
+                    if others := [name for name in there if not name.startswith(".")]:
+                        raise ArchiveError(f"{folder} has {', '.join(others)} already")
                     continue
                 known = head["files"].get(member.name)
                 if not known or not safe(member.name):
                     raise ArchiveError(f"{path} holds {member.name}, which it does not name")
-                wanted = only is None or member.name in only
+                wanted = (only is None or member.name in only) and member.name not in there
                 digest = copy(file, folder / member.name if folder and wanted else None)
                 if digest != known["sha256"]:
                     raise ArchiveError(f"{member.name} in {path} does not match its checksum")

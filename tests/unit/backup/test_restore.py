@@ -278,3 +278,13 @@ def test_a_restore_sets_an_engine_up_as_a_first_run_does() -> None:
     )
     # No rule may block a restore.
     assert restored == {**first, "docker_engine_ports_required": False}
+
+
+def test_credentials_are_restored_into_a_folder_that_ignores_itself(controller, tmp_path):
+    (tmp_path / "source/credentials").mkdir(parents=True)
+    (tmp_path / "source/credentials/.gitignore").write_text("archived\n")
+    (controller.credentials / ".gitignore").write_text("*\n")
+    done = controller.restore(archive(tmp_path, "monsterstack-20260101T000000Z"))
+    assert done.returncode == 0, done.stdout
+    assert (controller.credentials / "redis_password").exists()
+    assert (controller.credentials / ".gitignore").read_text() == "*\n"
