@@ -58,7 +58,7 @@ def read_logs(
     grep: str = "",
     lines: int = 200,
 ) -> Mapping[str, object]:
-    """Return the newest `lines` that have the text `grep`. `node` is this node's name in them."""
+    """Return the newest `lines` of the logs that contain `grep`, labelled with `node`."""
     selection = logs.Selection(service, grep, lines, seconds(since, "since") if since else None)
     notes: list[str] = []
     reader = logs.Reader(stack, node, selection, notes.append)

@@ -35,7 +35,7 @@ class Site:
 
 @calls.add(supports_check_mode=True)
 def link(engine: Engine, *, stack: str) -> Site:
-    """The action prints the link."""
+    """Return whether the site is private, and its links, which the action prints."""
     return Site(*private_links.read(engine, stack))
 
 

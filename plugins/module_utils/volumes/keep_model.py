@@ -7,7 +7,6 @@ from __future__ import annotations
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
 
 from ..stackfile.mounts import Mount
 from .saved_copies import SavedPath
@@ -116,10 +115,6 @@ class Merge:
     parts: Sequence[Part]
     order: Sequence[str]
     has_files: bool = False
-
-    @classmethod
-    def from_json(cls, data: Mapping[str, Any]) -> Merge:
-        return cls(**{**data, "parts": [Part(**part) for part in data["parts"]]})
 
     @property
     def senders(self) -> list[str]:

@@ -251,7 +251,7 @@ def _of_manager(
 
 
 def _stack_file(controller: Controller) -> Any:
-    """The lookup of that name."""
+    """Return the lookup plugin `_stack_file`."""
     return lookup_loader.get(
         "monsterstack.swarm._stack_file", loader=controller.loader, templar=controller.templar
     )

@@ -80,7 +80,7 @@ def protect(
     jobs: bool = True,
     mode: Mode = Mode.REJECT,
 ) -> Mapping[str, object]:
-    """Fail, or return the selected tasks whose data must be saved first, as TO_SAVE.
+    """Reject the loss of the selected tasks' data, or list them under the key TO_SAVE.
 
     The tasks of a node that `node_changes` drain are saved in every mode.
     """

@@ -6,8 +6,7 @@
 """
 
 import os
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -38,7 +37,9 @@ from ..preflight.skip_checks import skip_checks
 from ..release.further_run import FurtherRun
 from ..runtime.controller_calls import Controller
 from ..scaffold import override_volumes
+from ._refusing import refusing
 
+ERRORS = (AnsibleError, OSError, RejectedError, ValueError)
 WORDS = ("path", "service", "task", "to_folder")
 
 
@@ -70,7 +71,7 @@ def plan_volumes(controller: Controller, *, found: Mapping[str, Found], path: st
     """Reject what cannot work. `path` is empty unless the user has named one."""
     context = Context.of(controller)
     stack = context.run.stack
-    with _explained_failures():
+    with refusing(*ERRORS):
         path, facts, name = mounts.normal(path), _facts(context, found), _word(context, "service")
         if name and name not in facts.services:
             remedy = did_you_mean(name, facts.services) or f"It has {', '.join(facts.services)}."
@@ -101,7 +102,7 @@ def decide(
     """
     sources, display = _sources(found), controller.display
     disputes: list[Dispute] = []
-    with _explained_failures():
+    with refusing(*ERRORS):
         for merge in plan.merges:
             texts = [pair for node in listings for pair in node.get(merge.volume, {}).items()]
             by_source = {source: Listing.from_text(text) for source, text in texts}
@@ -119,7 +120,7 @@ def decide(
 
 def release(controller: Controller, *, plan: Plan) -> Changed:
     context, dry = Context.of(controller), controller.check_mode
-    with _explained_failures():
+    with refusing(*ERRORS):
         skipped = skip_checks(controller.templar, controller.variables)
         if plan.advice:
             raise CallError(*plan.advice, "The tasks are left as they are.")
@@ -156,19 +157,11 @@ def verify(
     kept = ", ".join(merge.volume for merge in plan.merges)
     lines = [f"stack {stack}: the data is in {kept}."] if kept else []
     lines.append("Commit the changed files: every later deploy needs them.")
-    with _explained_failures():
+    with refusing(*ERRORS):
         if not _builds(context, plan):
             command = f"ansible-playbook rolling_update.yml -e stack={stack}"
             lines.append(f"The images are the same. To release edited sources, run: {command}")
     return printing.say(controller.display, lines)
-
-
-@contextmanager
-def _explained_failures() -> Iterator[None]:
-    try:
-        yield
-    except (AnsibleError, OSError, RejectedError, ValueError) as problem:
-        raise CallError(str(problem)) from problem
 
 
 def _sources(found: Mapping[str, Found]) -> list[Source]:
