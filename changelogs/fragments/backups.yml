@@ -61,5 +61,8 @@ bugfixes:
   - >-
     Volumes - ``volume keep`` no longer copies files to a node after it has found too little space there.
   - >-
+    Volumes - ``volume import`` did not print its plan, which names the node, the stopped services and the
+    volume that keeps the replaced data.
+  - >-
     Archives - ``restore`` on a controller without credentials failed with "has .gitignore already". Existing
     archives are complete, and now open.

@@ -227,7 +227,7 @@ def plan(request: Request, target: Target, nodes: Mapping[str, Seen]) -> Plan:
         "create": target.create,
     }
     remote = [target.name] if target.remote else []
-    return Plan({node: [work]}, remote, target.services, target.services, lines)
+    return Plan({node: [work]}, remote, stop=target.services, start=target.services, lines=lines)
 
 
 def plan_from_results(request: Api, target: Api, seen: Mapping[str, Api]) -> dict[str, Any]:

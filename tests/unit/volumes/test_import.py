@@ -68,6 +68,17 @@ def test_an_import_targets_the_node_of_its_services_or_is_rejected(case):
         assert planned().stop == planned().start == (["s_web"] if runs and hosts else [])
 
 
+def test_the_plan_names_the_kept_data_and_the_stopped_services():
+    target = imports.locate("s", "data", file(), PINNED, {"s_data": {"services": ["s_web"]}})
+    request = imports.Request("s", "data", "old", "now", aside=True, **LOCAL)
+    plan = imports.plan(request, target, {"w1": imports.Seen("w1", 2**40, **FILLED)})
+    assert plan.lines[0].startswith("s_data on w1 gets old ")
+    assert plan.lines[1:] == [
+        "Its present data is kept there as s_data.before.now.",
+        "Stopped while the data is replaced: s_web.",
+    ]
+
+
 @pytest.mark.parametrize(
     "typed",
     [
