@@ -121,8 +121,9 @@ def test_blocked_esp_stops_every_run_before_the_first_service(stack, interrupt):
     """Only these runs finish the join, so they are verbose too."""
     with provider_drops("ip protocol esp"):
         interrupt("Join | Join the workers", seconds=0.7)
-        for _run in range(2):
-            run = stack.run("site.yml", "-vvv")
+        # The swarm gets the inventory's heartbeat period after the join.
+        for meant in (["swarm/Dispatcher/HeartbeatPeriod"], []):
+            run = cluster().playbook(*stack.words("site.yml", "-vvv"), meant=meant)
             assert_no_token(run.output)
             assert run.code != 0, run.output
             assert "ESP" in run.errors
