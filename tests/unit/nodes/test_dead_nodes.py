@@ -19,6 +19,9 @@ def look(folder: Path, machine: dict[str, Any], *words: str) -> str:
     plays = yaml.safe_load((PROJECT / "playbooks/preflight.yml").read_text())
     (play,) = [one for one in plays if one["name"] == "Check the node that is declared dead"]
     play["vars_files"] = [str(PROJECT / "playbooks/vars/common.yml")]
+    # The test must not ask this computer's own engine.
+    no_engine = {"docker_host": f"unix://{folder}/absent"}
+    play["module_defaults"] = {"monsterstack.swarm._host_info": no_engine}
     seen = "w1 said {{ 'swarm' in hostvars['w1'].preflight_host | default({}) }}"
     after = {
         "hosts": "managers",
