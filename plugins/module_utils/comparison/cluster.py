@@ -66,18 +66,6 @@ from . import asset_exchanges, mount_points
 
 Changes = dict[str, changes.ServiceChange]
 
-# The results that `read` returns only for `compose_text`, and only with `volumes` too.
-TEXT_RESULTS = (
-    "text",
-    "compose",
-    "jobs",
-    "given_sha256",
-    "compose_sha256",
-    "registries",
-    "client_warnings",
-)
-VOLUME_RESULTS = ("touched", "data_questions")
-
 
 class NoRecordError(Exception):
     """A release cannot be deployed again; the text is for the user."""
@@ -168,32 +156,18 @@ def compare(
     return _compare_text(view, tools, digest_of), view.summary()
 
 
-def read(engine: Engine, params: Mapping[str, Any], docker: str = "") -> dict[str, Any]:
-    """Return history.summary, and what `params` ask about a recorded `release` or a file.
+def read(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
+    """Return history.summary, and what `params` ask about a recorded `release`.
 
     Raises EngineError, ComposeError and NoRecordError.
     """
-    options = decode(Options, params)
-    document, number = params.get("compose"), params.get("release")
-    if document is None and number is None and options.compose_text is None:
+    options, number = decode(Options, params), params.get("release")
+    if number is None:
         records, _ids, running = look_at_releases(engine, options.stack)
         return history.summary(records, running, engine.get("/secrets"))
     view = _StackView.read(engine, options)
-    result = view.summary()
-    if number is not None:
-        result |= _recorded_release(
-            view, number, params.get("secret_names"), params.get("replicas")
-        )
-    omitted = ["stands", "relay_nodes", "unjudged", "recorded_routes", "port_findings"]
-    omitted += ["gate_before", "mount_points", "assets"]
-    if options.compose_text is not None:
-        result |= encode(_compare_text(view, Tools(engine, docker)))
-        omitted += VOLUME_RESULTS if options.volumes is None else ()
-    elif document is not None:
-        entries, found = _changes(view, document)
-        result |= encode(_compare_document(view, document, entries, found, []))
-        omitted += TEXT_RESULTS + VOLUME_RESULTS
-    return {key: value for key, value in result.items() if key not in omitted}
+    today = params.get("secret_names"), params.get("replicas")
+    return view.summary() | _recorded_release(view, number, *today)
 
 
 def _recorded_release(

@@ -144,7 +144,7 @@ def test_an_upstream_that_stops_first_is_announced_and_awaited(manager, app, pau
 def test_a_rollback_holds_the_proxy_back_while_its_upstream_has_no_task(manager, app, waits):
     manager.record(plan(manager, app=app).compose)
     manager.record(plan(manager, front=EDITED, app=app | EDITED).compose)
-    automatic = cluster.read(manager, {"stack": "shop", "release": 1}, manager.docker)
+    automatic = cluster.read(manager, {"stack": "shop", "release": 1})
     assert ("first" in automatic) is waits
     if waits:
         whole, first = (compose.load(automatic["handed_over"]), automatic["first"])

@@ -13,6 +13,7 @@ from ansible_collections.monsterstack.swarm.plugins.module_utils.comparison impo
 )
 from ansible_collections.monsterstack.swarm.plugins.module_utils.engine import stack_client
 from ansible_collections.monsterstack.swarm.plugins.module_utils.lint import runner as lint
+from ansible_collections.monsterstack.swarm.plugins.module_utils.model.codec import decode, encode
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records import history
 from ansible_collections.monsterstack.swarm.plugins.module_utils.records.stored import RELEASE_LABEL
 from ansible_collections.monsterstack.swarm.plugins.module_utils.release import (
@@ -330,7 +331,10 @@ class Cluster:
 
     def compare(self, given, **options):
         options = {"stack": "shop", "compose_text": compose.dump(given), **options}
-        found = comparison.read(self, options, self.docker)
+        compared, summary = comparison.compare(
+            self, decode(comparison.Options, options), self.docker
+        )
+        found = summary | encode(compared)
         order = " > ".join(map(shown, found["steps"])) if found["deploy_needed"] else None
         actions = {name: one["action"] for name, one in found["plan"].items()}
         changes = {name: action for name, action in actions.items() if action != "unchanged"}
