@@ -230,7 +230,7 @@ def _privacy(
     if was_private or not (files.get("private") and files.get("routes")):
         return []
     return [
-        f"Warning: {stack} has `private: true`, but its site has been opened, and stays open. Pull "
-        "or delete that key. To close the site again, run: "
+        f"Warning: {stack} has `private: true`, but its site is open, and stays open. If that is "
+        "intended, run `git pull` or delete that line. To close the site, run: "
         f"ansible-playbook rolling_update.yml -e stack={stack} -e close=true"
     ]
