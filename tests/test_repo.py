@@ -17,6 +17,8 @@ import jinja2
 import pytest
 import yaml
 from ansible.galaxy.dependency_resolution.versioning import meets_requirements
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible.module_utils.secrets import mask_secrets
 
 from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery import code
 from ansible_collections.monsterstack.swarm.plugins.module_utils.recovery.plan import CHOOSING
@@ -80,6 +82,15 @@ def test_defaults_agree_with_the_argument_spec(role: str) -> None:
     assert not [name for name, default in stated.items() if "{{" in str(default)]
     assert not [name for name in options if not name.startswith(f"{role}_")]
     assert not [name for name, option in options.items() if not option.get("description")]
+
+
+@pytest.mark.parametrize("role", ["registry", "scheduled_jobs"])
+def test_a_login_has_only_its_password_masked(role):
+    name = f"{role}_logins"
+    spec = load(f"roles/{role}/meta/argument_specs.yml")["argument_specs"]["main"]["options"][name]
+    login = {"address": f"{role}.test", "username": f"{role}-user", "password": f"{role}-password"}
+    assert not ArgumentSpecValidator({name: spec}).validate({name: [login]}).error_messages
+    assert mask_secrets(" ".join(login.values())) == f"{role}.test {role}-user $REDACTED$"
 
 
 @pytest.mark.parametrize("role", ROLES)

@@ -64,5 +64,8 @@ bugfixes:
     Volumes - ``volume import`` did not print its plan, which names the node, the stopped services and the
     volume that keeps the replaced data.
   - >-
+    Archives - ``backup`` and ``restore`` printed ``$REDACTED$`` in place of the path of the key that opens an
+    archive. ``apply`` likewise hid the addresses of other registries.
+  - >-
     Archives - ``restore`` on a controller without credentials failed with "has .gitignore already". Existing
     archives are complete, and now open.

@@ -25,9 +25,28 @@ argument_specs:
         description: Folder on the controller with the credentials.
       archive_keys:
         type: dict
-        no_log: true
         required: true
-        description: Recipients and identity, as C(archive.seal) takes them.
+        description: Whom archives are encrypted to, and what opens them.
+        # Ansible masks every value below no_log, and messages must name the files.
+        options:
+          recipients:
+            type: list
+            elements: str
+            description: The public keys that new archives are encrypted to.
+          identity:
+            type: str
+            no_log: true
+            description: The secret key, in place of its file.
+          identity_file:
+            type: path
+            description: The file of the secret key.
+          key:
+            type: str
+            no_log: true
+            description: The key of archives in the earlier format, in place of its file.
+          key_file:
+            type: path
+            description: The file of that key.
       archive_cluster:
         type: dict
         default: {}

@@ -45,8 +45,18 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        no_log: true
         description: Logins at registries of others, each with C(address), C(username) and C(password).
+        options:
+          address:
+            type: str
+            description: The registry's host.
+          username:
+            type: str
+            description: The user's name.
+          password:
+            type: str
+            no_log: true
+            description: The password or token.
       registry_credentials_dir:
         type: str
         required: true

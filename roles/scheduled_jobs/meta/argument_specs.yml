@@ -12,8 +12,18 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        no_log: true
         description: The registry logins that runs pull their images with, each with address, username and password.
+        options:
+          address:
+            type: str
+            description: The registry's host.
+          username:
+            type: str
+            description: The user's name.
+          password:
+            type: str
+            no_log: true
+            description: The password or token.
       scheduled_jobs_repair_endpoints:
         type: bool
         default: false

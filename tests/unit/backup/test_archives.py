@@ -123,6 +123,7 @@ def test_a_backup_seals_volumes_swarm_state_and_credentials_under_the_lock(tmp_p
         "taken", "volumes", "autolock False", "state", "autolock True", "released",
     ]  # fmt: skip
     assert backup.files == [f"{NAME}.cluster", f"{NAME}.credentials"]
+    assert f"both open only with {backup.credentials}/backup_identity" in backup.done.output
     keys = {"recipients": [], "identity": str(IDENTITY), "key": "", "key_file": "/nowhere"}
     opener = Keys({**keys, "identity_file": "/nowhere"}).open
     found = read(backup.folder / f"{NAME}.cluster", opener, None)
