@@ -224,7 +224,7 @@ def read(
                 if not head:
                     head = json.load(file)
                     there = [name for name in head["files"] if folder and (folder / name).exists()]
-                    # A hidden file, such as a new folder's .gitignore, stays as it is.
+                    # An existing hidden file, such as .gitignore, is kept and is no conflict.
                     if others := [name for name in there if not name.startswith(".")]:
                         raise ArchiveError(f"{folder} has {', '.join(others)} already")
                     continue

@@ -157,7 +157,7 @@ def compare(
 
 
 def read(engine: Engine, params: Mapping[str, Any]) -> dict[str, Any]:
-    """Return history.summary, and what `params` ask about a recorded `release`.
+    """Return a stack's history. With a release's number, add what a rollback to it needs.
 
     Raises EngineError, ComposeError and NoRecordError.
     """

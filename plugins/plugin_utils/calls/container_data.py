@@ -80,7 +80,7 @@ def protect(
     jobs: bool = True,
     mode: Mode = Mode.REJECT,
 ) -> Mapping[str, object]:
-    """Reject the loss of the selected tasks' data, or list them under the key TO_SAVE.
+    """Fail if the selected tasks would lose data, or return those that need a saved copy first.
 
     The tasks of a node that `node_changes` drain are saved in every mode.
     """

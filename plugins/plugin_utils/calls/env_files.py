@@ -54,7 +54,7 @@ def respond(controller: Controller) -> Served:
 
 
 def serve(controller: Controller, templar: Templar, variables: Mapping[str, Any]) -> Served:
-    """Serve one request of `monsterstack env` on the socket that it has passed."""
+    """Answer one request of the command `monsterstack env`, which sends it over a socket."""
     if (descriptor := given_socket()) is None:
         raise AnsibleError("Only the command `monsterstack env` can run this task.")
     with socket.socket(fileno=os.dup(descriptor)) as ends, ends.makefile("rw") as stream:
