@@ -49,6 +49,8 @@ bugfixes:
     the stack's files and values, even one that a rollback had undone. A stack with a template is still
     rendered again.
   - >-
+    Releases - the plan no longer says that requests wait at the edge for a service that is recreated.
+  - >-
     Releases - the next deploy no longer undoes a ``scale`` from an older clone.
   - >-
     Releases - a worker without a route, a port or a health check may end with exit code 0. A crashing worker

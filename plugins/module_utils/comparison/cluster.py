@@ -288,6 +288,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
     comparison = _compare_document(view, document, entries, found, steps)
     # A first release that has failed may need outside addresses, and has nothing to lose.
     unasked = closing.rejections(stack, options.recreate) if good else []
+    updated = {name: entry for name, entry in entries.items() if name not in found.services}
     return replace(
         comparison,
         rejections=unasked or comparison.rejections,
@@ -312,7 +313,7 @@ def _compare_text(view: _StackView, tools: Tools, digest_of: DigestOf | None = N
             *closing.lines(),
             *dialect.plan_lines(given, {name: entry["action"] for name, entry in entries.items()}),
             *image_volumes.plan_lines(isolated.document, given),
-            *pause_notice.lines(stack, document, entries, recorded, len(view.snapshot.nodes)),
+            *pause_notice.lines(stack, document, updated, recorded, len(view.snapshot.nodes)),
             *(asset_exchanges.plan_lines(document, entries) if options.pulls else ()),
             *isolated.lines,
             *port_lines,

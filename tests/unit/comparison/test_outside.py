@@ -93,6 +93,19 @@ def test_the_printed_steps_close_a_running_stack_and_open_it_again():
 
 
 @with_docker
+def test_the_plan_promises_no_wait_at_the_edge_for_a_recreated_service():
+    shop = Shop()
+    shop.deploy()
+    web = {"image": "web:2", "deploy": {"update_config": {"order": "stop-first"}}}
+    labels = routes.labels_of("shop", private.ROUTES)
+    text = complete_stack({"services": {"web": web}}, routes=labels, as_text=True)
+    assert "the site pauses" in str(shop.compare(text).plan_lines)
+    plan = str(shop.compare(text, outside=False).plan_lines)
+    assert "clients get no response" in plan
+    assert "the site pauses" not in plan
+
+
+@with_docker
 def test_rollbacks_and_older_clones_keep_the_state_without_recreating_anything():
     shop = Shop()
     shop.deploy()
