@@ -250,7 +250,11 @@ def test_the_restored_swarm_has_its_identity_labels_and_credentials(lost):
     assert shop.identity(manager) == lost.identity
     assert sorted(shop.members(manager).values()) == sorted(lost.members.values())
     # At the end site.yml applies the inventory, which has no autolock, and the stack.
-    assert not differences(lost.specs, cluster().specs(), [AUTOLOCK, "service .*"])
+    meant = [AUTOLOCK, "service .*"]
+    # Docker resets this count when it forces a cluster, and then replaces the CA if it was not 0.
+    meant += ["swarm/CAConfig/ForceRotate"]
+    assert not differences(lost.specs, cluster().specs(), meant)
+    assert set(manager.run("docker node ls --format '{{.TLSStatus}}'").splitlines()) == {"Ready"}
     kept, restored = lost.credentials, credentials()
     different = [name for name in {*kept, *restored} if kept.get(name) != restored.get(name)]
     assert different == ["backup_identity"]
