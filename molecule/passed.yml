@@ -2,7 +2,7 @@
 cluster:
 default: "24a86645"
 hosts:
-monitoring:
+monitoring: "fa1decf5"
 one-server:
 pipeline:
 recovery:
