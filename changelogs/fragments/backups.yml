@@ -69,3 +69,6 @@ bugfixes:
   - >-
     Archives - ``restore`` on a controller without credentials failed with "has .gitignore already". Existing
     archives are complete, and now open.
+  - >-
+    Volumes - ``data-abandoned`` rejected a new service because another one, which stays, got a different
+    volume in the same release.

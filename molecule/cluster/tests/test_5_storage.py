@@ -167,9 +167,6 @@ def test_edits_that_would_show_other_data_are_rejected_before_anything_changes(a
         ("options", "volume-options"),
         ("bind", "bind-missing"),
         ("external", "data-left-behind"),
-        # Both new services have the image of `options`, and none gets its earlier folder.
-        ("bind", "data-abandoned"),
-        ("external", "data-abandoned"),
     }
     specs = cluster().specs()
     assert "kept_left" in rejection(adopted.run(RELEASE))

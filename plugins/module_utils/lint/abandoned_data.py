@@ -41,6 +41,20 @@ def _stores(mount: Mount, movable: Iterable[str]) -> bool:
     return mount.is_data and not (mount.read_only or is_cache)
 
 
+def _is_replaced_in_place(release: Release, dropped: Dropped) -> bool:
+    """Return whether the service stays, with its image and other data at that path.
+
+    No new service succeeds it then, and the service's own check reports the change.
+    """
+    service = release.compose.services.get(dropped.service)
+    if not service or image_name(service.image) != image_name(dropped.image):
+        return False
+    return any(
+        mount.is_data and mount.target == dropped.mount.target
+        for mount in release.mounts_of(service)
+    )
+
+
 def _dropped_now(release: Release) -> list[Dropped]:
     return [
         Dropped(name, running.image, mount, running)
@@ -73,7 +87,8 @@ def _predecessors(release: Release, service: Service) -> Iterator[tuple[Dropped,
     if service.name in release.cluster.running or is_job(service):
         return
     own = [mount for mount in release.mounts_of(service) if mount.is_data and not mount.read_only]
-    for dropped in (*_dropped_now(release), *_dropped_earlier(release)):
+    now = [old for old in _dropped_now(release) if not _is_replaced_in_place(release, old)]
+    for dropped in (*now, *_dropped_earlier(release)):
         target = mounts.normal(dropped.mount.target)
         new = next((mount for mount in own if mounts.normal(mount.target) == target), None)
         if new and release.is_mounted(new):

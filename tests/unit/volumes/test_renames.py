@@ -81,6 +81,30 @@ IN_ONE_RELEASE = {
         STORED,
         [],
     ),
+    "a second server beside one that gets another volume": (
+        stack(db=("redis:9", "other:/data"), redis=("redis:8", "new:/data")),
+        cluster(OLD),
+        STORED,
+        ["data-left-behind"],
+    ),
+    "a second server beside one that gets another volume for its empty one": (
+        stack(db=("redis:8", "other:/data"), redis=("redis:8", "new:/data")),
+        cluster(OLD),
+        on_w1(files=EMPTY),
+        [RULE],
+    ),
+    "the name goes to another image": (
+        stack(db=("minio:1", "other:/data"), redis=("redis:8", "new:/data")),
+        cluster(OLD),
+        STORED,
+        ["data-left-behind", RULE],
+    ),
+    "a new service takes over the path": (
+        stack(db=("redis:8",), redis=("redis:8", "new:/data")),
+        cluster(OLD),
+        STORED,
+        ["data-left-behind", RULE],
+    ),
     "one of two goes, and the other keeps its volume": (
         stack(redis=("redis:8", "new:/data")),
         cluster(stack(db=("redis:8", "files:/data"), other=("redis:8", "new:/data"))),
