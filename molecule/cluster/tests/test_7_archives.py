@@ -252,8 +252,9 @@ def test_the_restored_swarm_has_its_identity_labels_and_credentials(lost):
     # At the end site.yml applies the inventory, which has no autolock, and the stack.
     meant = [AUTOLOCK, "service .*"]
     # Docker resets this count when it forces a cluster, and then replaces the CA if it was not 0.
-    meant += ["swarm/CAConfig/ForceRotate"]
-    assert not differences(lost.specs, cluster().specs(), meant)
+    expected = dict(lost.specs)
+    expected.pop("swarm/CAConfig/ForceRotate", None)
+    assert not differences(expected, cluster().specs(), meant)
     assert set(manager.run("docker node ls --format '{{.TLSStatus}}'").splitlines()) == {"Ready"}
     kept, restored = lost.credentials, credentials()
     different = [name for name in {*kept, *restored} if kept.get(name) != restored.get(name)]
