@@ -22,7 +22,7 @@ class Kernel:
     preload: Path | None = None
 
 
-def made(target: Path, what: str, make: Callable[[Path], None]) -> Path:
+def made(target: Path, what: str, make: Callable[[Path], None], minutes: int = 0) -> Path:
     """Make `target` through a neighbour that gets the name when it is complete."""
     if target.exists():
         return target
@@ -32,7 +32,7 @@ def made(target: Path, what: str, make: Callable[[Path], None]) -> Path:
         partial = target.with_name(target.name + ".partial")
         _remove(partial)
         partial.mkdir(parents=True)
-        host.say(f"making {what}")
+        host.say(f"making {what}" + (f", about {minutes} minutes" if minutes else ""))
         make(partial)
         partial.rename(target)
         host.say(f"{what} is ready")
@@ -59,8 +59,9 @@ def system_archive(image: str) -> Path:
     """The files of one of recipes.SYSTEMS as a tar archive; made if it is not there."""
     folder = made(
         system_folder(image),
-        f"the system image '{image}', about 2 minutes",
+        f"the system image '{image}'",
         lambda partial: _make_system(partial, image),
+        minutes=2,
     )
     return folder / "system.tar"
 
@@ -138,11 +139,7 @@ def kernel_folder(kind: str) -> Path:
 def kernel(kind: str) -> Kernel:
     """The kernel `fast` or `ready`; made if it is not there."""
     if kind == "fast":
-        folder = made(
-            kernel_folder(kind),
-            "the fast kernel, about 10 minutes on two cores",
-            _make_fast_kernel,
-        )
+        folder = made(kernel_folder(kind), "the fast kernel", _make_fast_kernel, minutes=10)
         return Kernel(kind, folder / "linux", folder / "modules.ext4")
     folder = made(kernel_folder(kind), "Debian's ready kernel", _make_ready_kernel)
     preload = whole_sets() if host.has_amx() else None

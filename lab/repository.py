@@ -52,7 +52,7 @@ def folder() -> Path:
     target = host.cache("image", f"repository-{digest}")
     if not target.exists():
         host.check_packages(recipes.REPOSITORY_PACKAGES)
-    return build.made(target, "the package repository, about 2 minutes", _make)
+    return build.made(target, "the package repository", _make, minutes=2)
 
 
 def _make(partial: Path) -> None:
