@@ -7,4 +7,4 @@ one-server:
 pipeline:
 recovery:
 release:
-three-servers:
+three-servers: "40f7c8c3"
